@@ -72,7 +72,7 @@ impl<'a> Scope<'a> {
 
     fn role_of(&self, reference: &Reference<'_>) -> Option<usize> {
         let is_other_arn = matches!(reference, Reference::Id(id) if id.contains(':') && !id.contains(":role/"));
-        self.roles.find(reference).filter(|_| !is_other_arn)
+        if is_other_arn { None } else { self.roles.find(reference) }
     }
 
     /// A composite alarm is deleted before every alarm that its rule names. Only the text of the rule links them.

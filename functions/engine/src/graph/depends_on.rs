@@ -23,7 +23,10 @@ impl Graph {
 
 /// Whether these properties name the resource, or have a value that could.
 pub(crate) fn may_name(properties: &Map<String, Value>, row: &Row) -> bool {
-    let Some(id) = row.physical_id.as_deref().filter(|_| !properties.is_empty()) else { return true };
+    if properties.is_empty() {
+        return true;
+    }
+    let Some(id) = row.physical_id.as_deref() else { return true };
     // A text that is also in the resource's own properties names something else, such as its VPC or its route table.
     let mut own = HashSet::new();
     walk(&row.properties, &mut |_, value| own.extend(value.as_str()));

@@ -29,9 +29,11 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
                 }
             }
             let mut by_vpc = ByVpc::new();
-            for &key in keys.iter().filter(|_| by.contains(&By::SameVpc)) {
-                let own = vpcs.for_row(key).map_or(vec![None], |own| own.into_iter().map(Some).collect());
-                own.into_iter().for_each(|vpc| by_vpc.entry(vpc).or_default().push(key));
+            if by.contains(&By::SameVpc) {
+                for &key in keys {
+                    let own = vpcs.for_row(key).map_or(vec![None], |own| own.into_iter().map(Some).collect());
+                    own.into_iter().for_each(|vpc| by_vpc.entry(vpc).or_default().push(key));
+                }
             }
             for &row in earlier {
                 let found = belongs((key_type, by), row, &by_id, &by_vpc, &vpcs);

@@ -271,7 +271,10 @@ impl Guardrails {
     /// The bucket that the request names, or the installation's own. A request for another account does not use the
     /// installation's own bucket.
     pub fn bucket<'a>(&'a self, named: Option<&'a str>, target: Option<&Target>) -> Option<&'a str> {
-        named.or(self.default_bucket.as_deref().filter(|_| target.is_none()))
+        if target.is_some() {
+            return named;
+        }
+        named.or(self.default_bucket.as_deref())
     }
 
     /// The installation's own resources, which a run must not delete. The run works on `bucket` and assumes `target_role`.

@@ -134,7 +134,7 @@ impl ForceUnlockInput {
     pub(crate) fn to_json(&self) -> Option<String> {
         let clean = |text: &str| text.is_empty() || text::ascii(text) == text;
         let is_clean = [&self.stack, &self.region, &self.bucket, &self.prefix].iter().all(|text| clean(text));
-        serde_json::to_string(self).ok().filter(|_| is_clean)
+        if is_clean { serde_json::to_string(self).ok() } else { None }
     }
 }
 

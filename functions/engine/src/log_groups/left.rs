@@ -47,7 +47,8 @@ fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> 
                 Some("a Custom::LogRetention has retained it".to_owned())
             }
             Some(WhyLogsStay::Earlier) => Some("an earlier deployment has retained it".to_owned()),
-            _ => group.contents.why_spared().filter(|_| group.expected).map(str::to_owned),
+            _ if group.expected => group.contents.why_spared().map(str::to_owned),
+            _ => None,
         },
         (_, LogFate::None | LogFate::OtherStack) => None,
         (Some(delete), _) if delete.status.is_settled() => {

@@ -91,10 +91,10 @@ fn inferred(entry: &Entry, all: &[Entry]) -> BTreeMap<String, Value> {
         all.iter().filter(|other| other.kind == Kind::Retained && other.resource_type == resource_type).find(is_needed)
     };
     let arn = |role: &Entry| role.facts.identifier.as_ref()?.addresses.get("Arn").cloned();
-    let log_role = needed("AWS::IAM::Role").filter(|_| entry.resource_type == "AWS::ApiGateway::Account").and_then(arn);
+    let log_role = if entry.resource_type == "AWS::ApiGateway::Account" { needed("AWS::IAM::Role").and_then(arn) } else { None };
     let cluster = entry.resource_type.strip_suffix("::DBInstance").and_then(|service| needed(&format!("{service}::DBCluster")));
     let has_snapshots = ebb_catalog::find(&entry.resource_type).snapshot.is_some();
-    let keys: Vec<&str> = entry.facts.needs.iter().filter(|_| has_snapshots).filter_map(|id| key_id(id)).collect();
+    let keys: Vec<&str> = if has_snapshots { entry.facts.needs.iter().filter_map(|id| key_id(id)).collect() } else { Vec::new() };
     let properties = [
         ("CloudWatchRoleArn", log_role.map(Value::from)),
         ("DBClusterIdentifier", cluster.map(|cluster| json!(cluster.physical_id))),

@@ -86,7 +86,9 @@ impl Claims {
             for identity in identities(row, region).into_iter().chain(emptied_bucket(row)).chain(inline_parts::as_listed(row)) {
                 claims.resources.entry(identity).or_default().push(id.clone());
             }
-            if let Some(folder) = Folder::emptied_by(row).filter(|_| fate.is_deleted()) {
+            if fate.is_deleted()
+                && let Some(folder) = Folder::emptied_by(row)
+            {
                 claims.resources.entry(folder.in_text()).or_default().push(id.clone());
                 // Files that stay would block the delete of their bucket, for a neighbour that may have nothing to do with it.
                 if !nodes.iter().any(|other| other.fate.is_deleted() && folder.is_in(&other.row)) {

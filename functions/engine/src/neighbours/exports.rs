@@ -12,7 +12,10 @@ use crate::references::{IdentifierIndex, words_in};
 
 /// The values that a resource writes for another region, and that region.
 pub(super) fn written_by(row: &Row) -> Option<(&Value, &str)> {
-    let writer = row.properties.get("WriterProps").filter(|_| row.resource_type == "Custom::CrossRegionExportWriter")?;
+    if row.resource_type != "Custom::CrossRegionExportWriter" {
+        return None;
+    }
+    let writer = row.properties.get("WriterProps")?;
     Some((writer.get("exports")?, writer["region"].as_str().unwrap_or_default()))
 }
 

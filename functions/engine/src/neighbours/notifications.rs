@@ -17,14 +17,21 @@ pub(super) struct Entries {
 impl Entries {
     /// The entries that the resource has.
     pub(super) fn from_row(row: &Row) -> Option<Entries> {
-        let bucket = row.properties.get("BucketName").and_then(Value::as_str).filter(|_| row.resource_type == NOTIFICATIONS)?;
+        if row.resource_type != NOTIFICATIONS {
+            return None;
+        }
+        let bucket = row.properties.get("BucketName").and_then(Value::as_str)?;
         Some(Entries { bucket: bucket.to_owned(), logical_id: Some(row.logical_id.clone()) })
     }
 
     /// The entries that its handler removes. If its stack has created the bucket, these are all.
     pub(super) fn removed_by(row: &Row) -> Option<Entries> {
         let is_managed = row.properties.get("Managed").is_none_or(|managed| is_true(Some(managed)));
-        Entries::from_row(row).map(|own| Entries { logical_id: own.logical_id.filter(|_| !is_managed), ..own })
+        let mut entries = Entries::from_row(row)?;
+        if is_managed {
+            entries.logical_id = None;
+        }
+        Some(entries)
     }
 
     pub(super) fn include(&self, other: &Entries) -> bool {

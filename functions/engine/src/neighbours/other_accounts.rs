@@ -35,7 +35,10 @@ fn reader(policy: &Node, own_account: &str) -> Option<String> {
     for statement in statements(&policy.row, "Allow").iter().filter(|statement| !only_writes(statement)) {
         let mut principals = json::texts(&statement["Principal"]["AWS"]);
         for (operator, tests) in statement["Condition"].as_object().into_iter().flatten() {
-            for (key, value) in tests.as_object().into_iter().flatten().filter(|_| !operator.contains("Not")) {
+            if operator.contains("Not") {
+                continue;
+            }
+            for (key, value) in tests.as_object().into_iter().flatten() {
                 match key.to_ascii_lowercase().as_str() {
                     "aws:principalorgid" | "aws:principalorgpaths" => return Some("an organization".to_owned()),
                     "aws:principalaccount" | "aws:principalarn" => principals.extend(json::texts(value)),

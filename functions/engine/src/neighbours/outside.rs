@@ -69,7 +69,7 @@ impl<'a> Outside<'a> {
     pub(crate) fn survivors(record: &RunRecord, nodes: &[Node], links: &Links<'_>) -> BTreeSet<Survivor> {
         let cause = |node: usize| {
             let is_copy = record.traces.listed.entries.get(&nodes[node].id).is_some_and(Entry::is_copy);
-            record.resources.get(&nodes[node].id).filter(|_| !is_copy).and_then(cause_of)
+            if is_copy { None } else { record.resources.get(&nodes[node].id).and_then(cause_of) }
         };
         let retained = (0..nodes.len()).filter_map(|node| Some(Survivor { node, cause: cause(node)? }));
         with_all_causes(links, retained.collect(), |node| cause(node).is_some())
@@ -200,8 +200,10 @@ impl<'a> Outside<'a> {
     /// The attachment of a secret is nothing in AWS, so no one could ask whether it is gone. Its database stands for it.
     fn standing_for(&self, node: &Node) -> Node {
         let text = |name: &str| node.row.properties.get(name).and_then(|value| value.as_str());
-        let is_attachment = node.row.resource_type == "AWS::SecretsManager::SecretTargetAttachment";
-        let Some(id) = text("TargetId").filter(|_| is_attachment) else { return node.clone() };
+        if node.row.resource_type != "AWS::SecretsManager::SecretTargetAttachment" {
+            return node.clone();
+        }
+        let Some(id) = text("TargetId") else { return node.clone() };
         let is_target = |other: &&Node| {
             other.row.physical_id.as_deref() == Some(id) && text("TargetType").is_none_or(|name| name == other.row.resource_type)
         };

@@ -8,7 +8,7 @@ use globset::{Error, GlobSet};
 /// The prefix of the state with this key. `None` for every other key. A prefix can contain slashes.
 pub fn prefix_of(key: &str) -> Option<&str> {
     let (above, last) = key.strip_suffix("/state.json")?.rsplit_once('/')?;
-    let regional = above.rsplit_once('/').filter(|_| is_region(last));
+    let regional = if is_region(last) { above.rsplit_once('/') } else { None };
     let prefix = regional.map_or(above, |(prefix, _)| prefix);
     parse_state_key(prefix, key).map(|_| prefix)
 }

@@ -54,9 +54,13 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
             unexported.extend((found.answer == Consequence::Refuse).then_some(found.id));
         }
         // A caller may have found the use of an export by itself.
-        let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);
-        own.extend(unexplained.map(|(id, by)| used(id, by)));
-        used_by.used.extend(unexplained.map(|(id, _)| use_of(judge, other, id)));
+        if let Some((id, by)) = other.overlap.used.as_ref()
+            && own.is_empty()
+            && judge.relation(other) == Relation::None
+        {
+            own.push(used(id, by));
+            used_by.used.push(use_of(judge, other, id));
+        }
         if !own.is_empty() {
             let user = judge.user(other);
             // Its nested stacks count, too.
@@ -89,8 +93,10 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         message += &format!(". {verb} {} in AWS with retainResources", ids(&needed));
         choices.extend(judge.run.choice_to_retain("To leave what they use in AWS for good", needed.iter().copied()));
         // One that is exported would refuse the same request again.
-        let confirming = judge.run.choice_to_confirm("To delete what they use, which can break them", unexported.iter().copied());
-        choices.extend(confirming.filter(|_| unexported == needed));
+        if unexported == needed {
+            let effect = "To delete what they use, which can break them";
+            choices.extend(judge.run.choice_to_confirm(effect, unexported.iter().copied()));
+        }
         if !unexported.is_empty() && judge.run.allows(RequestOption::ConfirmResources) {
             message += &format!(", or delete {} anyway with confirmResources", ids(&unexported));
         }

@@ -30,7 +30,8 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
     for (n, seen) in found.iter().enumerate() {
         let node = Node::new(&seen.stack, seen.row.clone());
         let mut candidate = candidate_of(seen, &node, &region);
-        let rolled_back_in = seen.rolled_back_in.filter(|_| seen.record_at.is_some() && seen.row.policy() == Policy::Retain);
+        let is_recorded_with_retain = seen.record_at.is_some() && seen.row.policy() == Policy::Retain;
+        let rolled_back_in = if is_recorded_with_retain { seen.rolled_back_in } else { None };
         if ebb_catalog::is_kms_key(&seen.row.resource_type) {
             candidate.is_like_retained = rolled_back_in.is_some();
         } else if seen.row.resource_type == LOG_GROUP && !is_still_named(own, &links, own.len() + n, &candidate.physical_id) {
@@ -53,7 +54,7 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
 
 fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) -> Candidate {
     // A later run can also ask with the properties of a saved row.
-    let identifier = identifier(row, region, 0).filter(|_| can_be_asked(row) || seen.record_at.is_some());
+    let identifier = if can_be_asked(row) || seen.record_at.is_some() { identifier(row, region, 0) } else { None };
     let is_asked = identifier.is_some() && can_be_asked(row);
     let needs_a_yes = if is_store(&row.resource_type) {
         !is_asked && seen.is_removal_proven && !seen.is_retained && row.policy() == Policy::Delete

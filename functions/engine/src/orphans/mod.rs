@@ -33,7 +33,10 @@ pub(crate) fn retain_for(record: &mut RunRecord, graph: &Graph, candidate: &Cand
             Some(_) => is_its_key && ebb_catalog::is_kms_key(&node.row.resource_type),
             None => is_its_key || candidate.holds.contains(&node.id),
         };
-        let Some(row) = record.resources.get_mut(&node.id).filter(|_| is_needed) else { continue };
+        if !is_needed {
+            continue;
+        }
+        let Some(row) = record.resources.get_mut(&node.id) else { continue };
         // No option would delete it.
         row.foreseen.offer = None;
         if !row.is_open() {

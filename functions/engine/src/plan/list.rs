@@ -90,7 +90,10 @@ fn what(kind: EffectKind, run: &Run) -> String {
 }
 
 fn planned(record: &RunRecord) -> Vec<Entry> {
-    let Some(foresight) = record.foresight.as_ref().filter(|_| record.run_error.is_none()) else { return Vec::new() };
+    if record.run_error.is_some() {
+        return Vec::new();
+    }
+    let Some(foresight) = record.foresight.as_ref() else { return Vec::new() };
     let stack = |name: &String| Affected { id: text::display(name), ..Affected::default() };
     let protected = |name| (EffectKind::Unprotected, because(stack(name), "the stack has terminationProtection"));
     let mut entries: Vec<Entry> = foresight.protected_stacks.iter().map(protected).collect();
@@ -198,9 +201,12 @@ fn blockers(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<Entry> {
     };
     let mut entries: Vec<Entry> = row.blockers.listed.iter().filter_map(entry).collect();
     // The list ends with what matters least, so the others are at most as bad as its last one.
-    let more = Affected { name: Some(count(row.blockers.more, "more thing")), ..affected(record, id) };
-    let last = entries.last().map(|(kind, _)| *kind).filter(|_| row.blockers.more > 0);
-    entries.extend(last.map(|kind| (kind, more)));
+    if row.blockers.more > 0
+        && let Some(&(kind, _)) = entries.last()
+    {
+        let more = Affected { name: Some(count(row.blockers.more, "more thing")), ..affected(record, id) };
+        entries.push((kind, more));
+    }
     entries
 }
 

@@ -121,13 +121,15 @@ pub struct Affected {
 impl Affected {
     /// The reason and the option, for people.
     pub fn explanation(&self) -> Option<String> {
-        // The reason of a leftover names its option.
-        let option = self.option.as_deref().filter(|_| !is_leftover(&self.id)).map(|option| match option {
-            option if option == RequestOption::DeleteRetained.field() => {
-                "deleteRetained with deleteData would delete it".to_owned()
+        let option = match self.option.as_deref() {
+            None => None,
+            // The reason of a leftover names its option.
+            Some(_) if is_leftover(&self.id) => None,
+            Some(option) if option == RequestOption::DeleteRetained.field() => {
+                Some("deleteRetained with deleteData would delete it".to_owned())
             }
-            option => format!("{option} would delete it"),
-        });
+            Some(option) => Some(format!("{option} would delete it")),
+        };
         let parts: Vec<String> = self.why.iter().cloned().chain(option).collect();
         (!parts.is_empty()).then(|| parts.join("; "))
     }

@@ -14,7 +14,10 @@ use super::texts::Text;
 /// The folders that stand for the parameter `name`. One at the top stands only for what is directly in it, because the previews of
 /// an app often have their own folders there, such as `/shop/pr-7/`.
 pub(super) fn folders_for_parameter(name: &str) -> Vec<&str> {
-    let ends = name.match_indices('/').skip(1).filter(|_| name.starts_with('/'));
+    if !name.starts_with('/') {
+        return Vec::new();
+    }
+    let ends = name.match_indices('/').skip(1);
     let mut folders: Vec<&str> = ends.map(|(end, _)| &name[..end]).collect();
     if folders.len() > 1 {
         folders.remove(0);
@@ -37,7 +40,9 @@ pub(super) fn add<'a>(at: &Text<'a>, mentions: &mut Vec<Mention<'a>>) {
     };
     let by_arn: Vec<Mention<'a>> = mentions.iter().filter_map(in_arn).collect();
     mentions.extend(by_arn);
-    if let Some(word) = in_variable(at).filter(|_| means(at.key, PARAMETER) || is_about_settings(at.key)) {
+    if let Some(word) = in_variable(at)
+        && (means(at.key, PARAMETER) || is_about_settings(at.key))
+    {
         mentions.push(Mention { word, form: Form::Folder, region: None, account: None });
     }
 }

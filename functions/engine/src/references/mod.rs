@@ -294,7 +294,7 @@ fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
 fn zones(row: &Row) -> Vec<PlacedMention<'_>> {
     let at = Text { property: "HostedZoneId", key: "HostedZoneId", text: "", sense: Sense::Needs };
     let is_record = row.resource_type.starts_with("AWS::Route53::RecordSet");
-    if let Some((zone, _)) = row.physical_id.as_deref().filter(|_| is_record).and_then(|id| id.split_once('|')) {
+    if is_record && let Some((zone, _)) = row.physical_id.as_deref().and_then(|id| id.split_once('|')) {
         return vec![PlacedMention { mention: Mention::new(zone, Form::Name { said: "" }), at }];
     }
     if !is_record && !ebb_catalog::is_custom_resource(&row.resource_type) {
@@ -307,9 +307,11 @@ fn zones(row: &Row) -> Vec<PlacedMention<'_>> {
         let text = |name: &str| members.get(name).and_then(Value::as_str);
         let id = members.keys().find(|name| name.ends_with("ZoneId")).and_then(|name| text(name));
         let domain = text("HostedZoneName").or_else(|| text("ParentZoneName")).map(|domain| domain.trim_end_matches('.'));
-        let by_id = id.map(|id| Mention::new(id.trim_start_matches("/hostedzone/"), Form::Name { said: "" }));
-        let mention =
-            by_id.filter(|_| is_record).or(domain.filter(|_| id.is_none()).map(|name| Mention::new(name, Form::Domain)));
+        let mention = match id {
+            Some(id) if is_record => Some(Mention::new(id.trim_start_matches("/hostedzone/"), Form::Name { said: "" })),
+            Some(_) => None,
+            None => domain.map(|name| Mention::new(name, Form::Domain)),
+        };
         found.extend(mention.map(|mention| PlacedMention { mention, at }));
     }
     found

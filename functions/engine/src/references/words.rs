@@ -80,8 +80,11 @@ impl Nameable {
             if !target.regions.is_empty() {
                 target.regions.extend(replicas::regions_of(row).into_iter().map(str::to_owned));
             }
-            let domain = row.properties.get("Name").and_then(Value::as_str).filter(|_| row.resource_type == ZONE);
-            domain.into_iter().for_each(|domain| target.add_word(domain.trim_end_matches('.'), WordKind::Domain));
+            if row.resource_type == ZONE
+                && let Some(domain) = row.properties.get("Name").and_then(Value::as_str)
+            {
+                target.add_word(domain.trim_end_matches('.'), WordKind::Domain);
+            }
         }
         target
     }
@@ -143,17 +146,28 @@ impl Nameable {
         let Some(Mention { word, form, region, account }) = Mention::from_arn(arn) else { return };
         let Form::Arn { service, resource } = form else { return };
         self.account = self.account.take().or(account.map(str::to_owned));
-        if let Some(region) = region.filter(|_| self.arns.is_empty() && !self.regions.is_empty()) {
+        if let Some(region) = region
+            && self.arns.is_empty()
+            && !self.regions.is_empty()
+        {
             self.regions = vec![region.to_owned()];
         }
+        let mut spellings = vec![(resource, word)];
         // Others leave out the six characters with which Secrets Manager ends an ARN.
-        let partial = resource.rsplit_once('-').zip(word.rsplit_once('-')).filter(|_| service == "secretsmanager");
-        for (resource, word) in [(resource, word)].into_iter().chain(partial.map(|((resource, _), (word, _))| (resource, word))) {
+        if service == "secretsmanager"
+            && let Some((partial_resource, _)) = resource.rsplit_once('-')
+            && let Some((partial_word, _)) = word.rsplit_once('-')
+        {
+            spellings.push((partial_resource, partial_word));
+        }
+        for (resource, word) in spellings {
             self.arns.push((service.to_owned(), resource.to_owned()));
             self.name(row, word);
         }
         // The version of a function, or a service in its cluster.
-        if let Some((parent, own)) = word.rsplit_once([':', '/']).filter(|_| ["ecs", "lambda"].contains(&service)) {
+        if ["ecs", "lambda"].contains(&service)
+            && let Some((parent, own)) = word.rsplit_once([':', '/'])
+        {
             self.add_word(own, if is_unique(row, own) { WordKind::Generated } else { WordKind::Within(vec![parent.to_owned()]) });
         }
     }

@@ -287,7 +287,7 @@ fn comes_back_by_itself(entry: &Entry) -> bool {
 
 /// For the log group of a function.
 fn function_of(entry: &Entry) -> Option<&str> {
-    entry.physical_id.strip_prefix("/aws/lambda/").filter(|_| entry.resource_type == LOG_GROUP)
+    if entry.resource_type == LOG_GROUP { entry.physical_id.strip_prefix("/aws/lambda/") } else { None }
 }
 
 impl Entry {

@@ -208,5 +208,5 @@ impl BucketSearch {
 
 /// `None` if it is no bucket.
 pub fn bucket_name(row: &Row) -> Option<&str> {
-    row.address().ok().filter(|_| row.resource_type == BUCKET)
+    if row.resource_type == BUCKET { row.address().ok() } else { None }
 }

@@ -109,7 +109,9 @@ impl StackRecords {
             if candidates.is_empty() && among == Among::Both {
                 candidates = self.in_nested_stack(&run.stack, typed);
             }
-            if let Some(error) = self.unread_list.as_ref().filter(|_| candidates.is_empty() || among == Among::Leftovers) {
+            if let Some(error) = self.unread_list.as_ref()
+                && (candidates.is_empty() || among == Among::Leftovers)
+            {
                 return Err(error.clone());
             }
             if !self.add_data(&mut named, &run.stack, &candidates) {
@@ -220,10 +222,11 @@ impl StackRecords {
         let of_list = self.names_in_list(stack);
         let mut all = Vec::new();
         for node @ Node { id, row, .. } in &named.nodes {
+            let physical_id = if row.is_nested_stack() { "" } else { row.address().unwrap_or_default() };
             all.push(ChosenData {
                 id: text::brief(short_id(stack, id), 400),
                 what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.short_name(stack, id)), 150),
-                physical_id: text::brief(row.address().ok().filter(|_| !row.is_nested_stack()).unwrap_or_default(), 150),
+                physical_id: text::brief(physical_id, 150),
                 is_leftover: false,
                 limit: limits::limit_for_deployed(node, self.enclosed.contains(id)),
             });

@@ -48,7 +48,7 @@ impl<'a> Choices<'a> {
 
     /// The other stack whose state [`Choices::add_holder`] needs for this entry.
     pub fn other_stack(&self, holder: &Holder) -> Option<StackKey> {
-        holder.chosen_in().filter(|_| holder.kind.is_choice() && !holder.is_of_stack(self.run))
+        if holder.kind.is_choice() && !holder.is_of_stack(self.run) { holder.chosen_in() } else { None }
     }
 
     /// Adds an entry of the resource's mark.
@@ -105,8 +105,10 @@ impl<'a> Choices<'a> {
     /// What a teardown retains in the resource only while that is saved, such as the tables of a Glue database. `nodes` are those
     /// of its state.
     pub fn items<'n>(&self, nodes: &'n [Node]) -> Vec<&'n Node> {
-        let store = nodes.iter().position(|node| node.id == self.node.id).filter(|_| self.stays_saved.is_none());
-        let Some(store) = store else { return Vec::new() };
+        if self.stays_saved.is_some() {
+            return Vec::new();
+        }
+        let Some(store) = nodes.iter().position(|node| node.id == self.node.id) else { return Vec::new() };
         Links::among(nodes, &self.run.region).from(store, Link::Item).into_iter().map(|item| &nodes[item]).collect()
     }
 

@@ -238,7 +238,10 @@ mod tests {
                 is_in_name = line.contains("Name:")
                     && !["DashboardName", "AlarmName", "EventBusName", " PolicyName"].iter().any(|other| line.contains(other));
             }
-            let Some((_, name)) = line.split_once("Fn::Sub: ").filter(|_| is_in_name) else { continue };
+            if !is_in_name {
+                continue;
+            }
+            let Some((_, name)) = line.split_once("Fn::Sub: ") else { continue };
             let name = name.replace("${AWS::StackName}", "ebb").replace("${AWS::Region}", "eu-central-1");
             assert!(reason(resource_type, &name, json!({"FunctionName": name})).is_some(), "{resource_type} {name}");
             names += 1;

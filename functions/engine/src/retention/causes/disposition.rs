@@ -21,7 +21,9 @@ pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons)
     let Spared { released: despite_delete_retained, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
         node.fate = Fate::from_record(run, &node.stack, &node.row);
-        if let Some(why) = requested.get(&node.id).filter(|_| !run.retains(&node.stack, &node.row.logical_id)) {
+        if let Some(why) = requested.get(&node.id)
+            && !run.retains(&node.stack, &node.row.logical_id)
+        {
             node.fate = Fate::Retain(Retention::Marked(why.clone()));
         }
     }
@@ -68,7 +70,9 @@ fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Reasons) -> Vec<(usize, Strin
     let (links, mut handlers) = (Links::among(nodes, &run.region), Vec::new());
     for (container, node) in nodes.iter().enumerate() {
         let stays = || nodes.iter().any(|of| of.fate.is_retained() && (of.id == node.id || of.encloses(&node.stack)));
-        if let Some(why) = chosen.get(&node.id).filter(|_| stays()) {
+        if let Some(why) = chosen.get(&node.id)
+            && stays()
+        {
             let why = format!("{}, which its handler could empty: {why}", node.id);
             handlers.extend(links.from(container, Link::MayEmpty).into_iter().map(|handler| (handler, why.clone())));
         }

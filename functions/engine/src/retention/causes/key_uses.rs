@@ -116,7 +116,7 @@ fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
             state.record.traces.listed.unasked.insert(id.to_owned());
             code = Code::StillNeeded;
         }
-    } else if let Some(row) = state.row_mut(key).filter(|_| is_leftover) {
+    } else if is_leftover && let Some(row) = state.row_mut(key) {
         // Its list remembers this like any other answer of AWS, so that a sweep does not start a run for it every night.
         row.preflight_result = Some(Preflight::Refuses { reason: code, message: message.clone() });
     }

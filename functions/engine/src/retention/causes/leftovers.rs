@@ -105,7 +105,9 @@ pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
         // not look complete.
         let (status, why) = (if code == Code::NotChecked { Status::Failed } else { Status::Retained }, why.to_owned());
         state.settle(node, status, code, why);
-        if let Some(row) = state.row_mut(node).filter(|_| code == Code::RecordGone) {
+        if code == Code::RecordGone
+            && let Some(row) = state.row_mut(node)
+        {
             (row.existence, row.already, row.preflight_result) = (Some(Existence::Gone), true, Some(Preflight::Clear));
         }
     }
@@ -119,7 +121,10 @@ fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
 /// nothing is left of it, or if it must retain nothing else, like a validation record.
 fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let listed = &state.record.traces.listed;
-    let Some(row) = state.row(node).filter(|_| !listed.deferred.contains(state.id(node))) else { return Vec::new() };
+    let Some(row) = state.row(node) else { return Vec::new() };
+    if listed.deferred.contains(state.id(node)) {
+        return Vec::new();
+    }
     let stays = row.is_retained() || matches!(row.status, Status::Failed | Status::Skipped | Status::Blocked);
     if entry(state, node).is_some_and(Entry::is_copy) {
         return Vec::from_iter(stays.then_some(Cause::Copy));
@@ -260,7 +265,9 @@ pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
                 next.extend(survivors(state, node));
             }
             let is_left = state.row(node).is_some_and(|row| row.is_retained() || row.status == Status::Blocked);
-            next.extend(then.filter(|_| is_left).map(|cause| Survivor { node, cause }));
+            if is_left && let Some(cause) = then {
+                next.push(Survivor { node, cause });
+            }
         }
     }
 }

@@ -72,7 +72,10 @@ pub(crate) fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &
     for (needed, ending) in staying {
         let survivor = needed.survivor.node;
         let with = retain_with(&links, record, needed, ending);
-        retained.extend(with.into_iter().chain([survivor]).filter(|_| ending == Ending::NEEDED));
+        if ending == Ending::NEEDED {
+            retained.insert(survivor);
+            retained.extend(with);
+        }
     }
     for node in retained.into_iter().filter(|&node| !links.all_needed(node).is_empty() || !links.needed_outside(node).is_empty())
     {

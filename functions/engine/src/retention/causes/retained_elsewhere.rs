@@ -57,7 +57,10 @@ impl Retainers<'_> {
                 ));
             }
         }
-        let first = stacks.first().filter(|_| !self.run.options.delete_retained)?;
+        if self.run.options.delete_retained {
+            return None;
+        }
+        let first = stacks.first()?;
         Some(format!("the stack {} has retained it", text::brief(&first.stack, 150)))
     }
 }

@@ -71,7 +71,10 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
     resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage });
     // The result of its preflight check is not applied yet. The next check of the neighbours decides.
-    let Some(Neighbour { name, is_certain }) = neighbour.filter(|_| !resource.preflight) else { return };
+    if resource.preflight {
+        return;
+    }
+    let Some(Neighbour { name, is_certain }) = neighbour else { return };
     if !is_certain {
         state.settle(node, Status::Blocked, Code::Shared, format!("{name} may record it, too"));
     } else if state.graph.nodes()[node].row.resource_type == DEPLOYMENT {

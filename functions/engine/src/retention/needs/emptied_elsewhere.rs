@@ -58,7 +58,7 @@ pub(super) fn is_of_cdk(row: &Row) -> bool {
 
 /// The bucket, repository or log group whose data the delete of this helper of CDK removes.
 pub fn emptied_by_helper(row: &Row) -> Option<Row> {
-    emptied_by_cdk(row).filter(|_| is_of_cdk(row)).map(|store| store.row())
+    if is_of_cdk(row) { emptied_by_cdk(row).map(|store| store.row()) } else { None }
 }
 
 fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {

@@ -30,12 +30,15 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
     let aliases = aliases(graph);
     // A policy names keys, but has no data.
     for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
+        if stays_in_state(node) {
+            continue;
+        }
         let row = record.resources.get(&node.id);
         let stays = row.is_some_and(|row| uses_its_keys(node, row));
         // The other stack may give it up meanwhile, and then this run deletes it.
         let may_go = !stays || row.is_some_and(|row| !row.is_retained());
         let causes = [stays.then_some(Cause::Policy), may_go.then_some(Cause::Copy)].into_iter().flatten();
-        for holder in causes.filter_map(|cause| holder(&record.run, node, cause)).filter(|_| !stays_in_state(node)) {
+        for holder in causes.filter_map(|cause| holder(&record.run, node, cause)) {
             add_to_keys(&mut needed, &holder, &node.row, &aliases);
             add_to_earlier_keys(&mut needed, &holder, &node.row, record);
         }
@@ -71,10 +74,13 @@ pub(crate) fn add_to_keys(
     aliases: &BTreeMap<&str, &str>,
 ) {
     for name in keys_named_by(row, aliases) {
-        let of_alias = texts_of_keys(row).filter(|text| name.starts_with("alias/") && key_id(text) == Some(name));
         // A replica names the alias of its own region.
-        let of_alias = of_alias.filter(|_| !row.properties.contains_key("Replicas"));
-        let regions = of_alias.map(|text| Arn::parse(text).map_or(&*holder.region, |arn| arn.region).to_owned()).collect();
+        let regions = if name.starts_with("alias/") && !row.properties.contains_key("Replicas") {
+            let alias_texts = texts_of_keys(row).filter(|text| key_id(text) == Some(name));
+            alias_texts.map(|text| Arn::parse(text).map_or(&*holder.region, |arn| arn.region).to_owned()).collect()
+        } else {
+            BTreeSet::new()
+        };
         needed.entry(name.to_owned()).or_default().push(holder.clone().naming_alias_in(regions));
     }
 }

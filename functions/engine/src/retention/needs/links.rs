@@ -264,7 +264,9 @@ impl<'a> Links<'a> {
             // The ID of an attachment is the whole ARN of its secret. `SecretId` can lack the end of it.
             let arn = row.address().ok().filter(|id| Arn::parse(id).is_some());
             let named = arn.or_else(|| row.properties.get("SecretId")?.as_str().filter(|id| !is_masked(id)));
-            ids.extend(named.filter(|_| own.is_empty()));
+            if own.is_empty() {
+                ids.extend(named);
+            }
         }
         ids
     }

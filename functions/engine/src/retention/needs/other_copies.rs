@@ -43,8 +43,10 @@ pub fn other_copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String,
     let (links, aliases) = (Links::from_graph(graph, &record.run.region), aliases(graph));
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     for (n, node) in graph.nodes().iter().enumerate() {
-        let is_retained = || record.resources.get(&node.id).is_some_and(|row| row.is_retained());
-        let Some(&found) = record.traces.other_copies.get(&node.id).filter(|_| !is_retained()) else { continue };
+        let Some(&found) = record.traces.other_copies.get(&node.id) else { continue };
+        if record.resources.get(&node.id).is_some_and(|row| row.is_retained()) {
+            continue;
+        }
         let holder = Holder::other_copies(&record.run, node, found).as_listed(&record.traces.listed);
         for name in keys_of_copies(record, &links, n) {
             let key = aliases.get(name.as_str()).copied().unwrap_or(&name);
