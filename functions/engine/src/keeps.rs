@@ -84,8 +84,8 @@ struct Typed {
     at: Value,
 }
 
-/// Whether an object under `ebb/kept/` is meant for the stack. Besides [`StackKey::kept`], that is a name in another case or
-/// with another ending, and one without a region.
+/// Whether an object under `ebb/kept/` is meant for the stack. In addition to [`StackKey::kept`], that is a name in another
+/// case or with another ending, and one without a region.
 pub fn is_meant_for(object: &str, key: &StackKey) -> bool {
     let Some(name) = object.strip_prefix(&kept_folder(&key.prefix)) else { return false };
     let name = name.split('.').next().unwrap_or_default().trim();

@@ -33,8 +33,8 @@ pub(super) struct Scope<'a> {
 
 impl<'a> Scope<'a> {
     pub(super) fn new(nodes: &'a [Node], stack: &'a StackNodes<'a>) -> Self {
-        let [roles, functions] =
-            ["AWS::IAM::Role", "AWS::Lambda::Function"].map(|of| ResourcesByName::new(nodes, stack, of, name_in));
+        let [roles, functions] = ["AWS::IAM::Role", "AWS::Lambda::Function"]
+            .map(|resource_type| ResourcesByName::new(nodes, stack, resource_type, name_in));
         let mut scope = Scope { nodes, stack, roles, functions, policies: HashMap::new() };
         scope.policies = scope.policies_by_role();
         scope

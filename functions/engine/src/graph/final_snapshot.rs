@@ -29,7 +29,7 @@ pub(crate) fn loses_backups(resource: &Resource) -> bool {
 /// AWS takes no snapshot of a member of a cluster, or of a read replica. The state does not show that someone has promoted a replica,
 /// so the delete itself still asks AWS.
 pub(crate) fn has_own_data(row: &ebb_model::Row) -> bool {
-    let is_set = |property: &&str| row.properties.get(*property).is_some_and(|of| !of.is_null() && *of != "");
+    let is_set = |property: &&str| row.properties.get(*property).is_some_and(|value| !value.is_null() && *value != "");
     let sources = ["DBClusterIdentifier", "SourceDBClusterIdentifier", "SourceDBInstanceIdentifier"];
     !row.resource_type.ends_with("::DBInstance") || !sources.iter().any(is_set)
 }

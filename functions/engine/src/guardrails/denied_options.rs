@@ -82,10 +82,10 @@ mod tests {
     #[test]
     fn no_advice_names_an_option_that_is_forbidden() {
         use ebb_model::{Code, Remedy, RunResult};
-        let of_errors = [Remedy::DeleteData, Remedy::SkipFinalSnapshot].map(Remedy::advice);
+        let error_advice = [Remedy::DeleteData, Remedy::SkipFinalSnapshot].map(Remedy::advice);
         for option in DENIABLE {
-            let of_resources = Code::ALL.iter().filter_map(|code| code.advice()).chain(of_errors);
-            let texts = of_resources.map(|advice| advice.allowed(|other| other != *option));
+            let all_advice = Code::ALL.iter().filter_map(|code| code.advice()).chain(error_advice);
+            let texts = all_advice.map(|advice| advice.allowed(|other| other != *option));
             let texts = texts.chain(Refusal::ALL.iter().map(|refusal| refusal.next_step()));
             for text in texts.chain(RunResult::ALL.iter().map(|result| result.next_step())) {
                 assert!(!text.contains(option), "{option}: {text}");

@@ -38,7 +38,7 @@ impl DeniedTypes {
 }
 
 fn known() -> impl Iterator<Item = &'static str> {
-    ebb_catalog::registry::names().chain(ebb_catalog::all().map(|of| of.name)).chain([CUSTOM])
+    ebb_catalog::registry::names().chain(ebb_catalog::all().map(|known| known.name)).chain([CUSTOM])
 }
 
 fn matches_known(pattern: &str) -> bool {

@@ -25,11 +25,14 @@ pub fn log_groups_of(row: &Row) -> Vec<String> {
 pub fn earlier_log_groups(rows: Vec<Unrecorded>) -> BTreeMap<String, LogGroup> {
     let nodes: Vec<Node> = rows.into_iter().map(|seen| Node::new(&seen.stack, seen.row)).collect();
     let mut groups = BTreeMap::new();
-    for (name, LogGroup { of, expected, kept, contents, .. }) in LogGroup::all(&nodes, &[], BTreeMap::new()) {
+    for (name, LogGroup { of: writer, expected, kept, contents, .. }) in LogGroup::all(&nodes, &[], BTreeMap::new()) {
         // A group that a state has recorded is a candidate itself.
         if expected && !matches!(kept, Some(WhyLogsStay::Recorded(_))) {
             let kept = kept.map(|_| WhyLogsStay::Earlier);
-            groups.insert(name, LogGroup { of, expected, kept, contents, is_of_earlier_deployment: true, ..LogGroup::default() });
+            groups.insert(
+                name,
+                LogGroup { of: writer, expected, kept, contents, is_of_earlier_deployment: true, ..LogGroup::default() },
+            );
         }
     }
     groups

@@ -20,8 +20,8 @@ pub(crate) fn left_by_run(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_
         let cause = if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws };
         Some(LeftLog { name, writer: &group.of, cause, is_only_retained: group.is_only_retained(record), why })
     });
-    let of_earlier_release = record.traces.own_log_groups.iter().filter(|(_, writer)| is_let_go(record, writer));
-    groups.chain(of_earlier_release.map(|(name, writer)| LeftLog {
+    let noted_by_earlier_release = record.traces.own_log_groups.iter().filter(|(_, writer)| is_let_go(record, writer));
+    groups.chain(noted_by_earlier_release.map(|(name, writer)| LeftLog {
         name,
         writer,
         cause: LeftBy::SparedLogs,

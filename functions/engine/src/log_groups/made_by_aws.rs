@@ -99,7 +99,7 @@ impl LogGroup {
             if names.is_empty() && !has_unknown_name {
                 continue;
             }
-            let depends_on = |of: &str| node.row.dependencies.iter().any(|id| format!("{}/{id}", node.stack) == of);
+            let depends_on = |writer: &str| node.row.dependencies.iter().any(|id| format!("{}/{id}", node.stack) == writer);
             for (name, group) in groups.iter_mut().filter(|(_, group)| group.of != node.id) {
                 if names.contains(name.as_str()) || has_unknown_name && depends_on(&group.of) {
                     group.named_by(node);

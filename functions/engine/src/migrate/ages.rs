@@ -29,7 +29,7 @@ mod tests {
 
     #[test]
     fn only_a_whole_number_with_m_changes() {
-        let input = |own: &str, of_account: &str| json!({"noticeHours": 1, "request": {"select": {"olderThan": own}, "accounts": [{"select": {"olderThan": of_account}}, {}]}});
+        let input = |own: &str, account_age: &str| json!({"noticeHours": 1, "request": {"select": {"olderThan": own}, "accounts": [{"select": {"olderThan": account_age}}, {}]}});
         assert_eq!(with_minutes(&input("90m", "3m")), input("90min", "3min"));
         assert_eq!(with_minutes(&input("3M", "90min")), input("3M", "90min"));
     }

@@ -44,9 +44,10 @@ pub fn leftovers(body: &[u8]) -> Result<List, ListError> {
 impl Entry {
     /// Whether a deployment of its template probably fails while it exists, judged by its type.
     pub(crate) fn likely_takes_name(&self) -> bool {
-        let of = self.resource_type.as_str();
-        let is_named = has_unique_name(of) && (!Remnant::has_unique_id(of) || of == "AWS::SecretsManager::Secret");
-        self.kind == Kind::Retained && is_named && !ADOPTED.contains(&of) && self.nested_stack().is_none()
+        let resource_type = self.resource_type.as_str();
+        let is_named = has_unique_name(resource_type)
+            && (!Remnant::has_unique_id(resource_type) || resource_type == "AWS::SecretsManager::Secret");
+        self.kind == Kind::Retained && is_named && !ADOPTED.contains(&resource_type) && self.nested_stack().is_none()
     }
 
     /// Whether someone has dismissed it with a release that wrote no mark for that. The next run for leftovers writes the mark.

@@ -39,8 +39,8 @@ struct Access {
 impl Admitted {
     pub(super) fn from_nodes(nodes: &[Node], region: &str) -> Admitted {
         let links = Links::among(nodes, region);
-        let of_iam = nodes.iter().filter(|node| node.row.resource_type.starts_with("AWS::IAM::"));
-        let own: BTreeSet<Identity> = of_iam.flat_map(|node| identities(&node.row, region)).collect();
+        let iam_nodes = nodes.iter().filter(|node| node.row.resource_type.starts_with("AWS::IAM::"));
+        let own: BTreeSet<Identity> = iam_nodes.flat_map(|node| identities(&node.row, region)).collect();
         let mut admitted = Admitted::default();
         for (n, node) in nodes.iter().enumerate() {
             for principal in principals(&node.row) {

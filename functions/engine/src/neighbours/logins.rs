@@ -94,9 +94,9 @@ impl Login {
 
 /// Whether `row`, which names the secret `at` this place, may use the address that is in it.
 fn may_sign_in(row: &Row, at: Reference<'_>, is_secret_of_its_stack: bool) -> bool {
-    let of = row.resource_type.as_str();
-    let configures_it = of.starts_with("AWS::SecretsManager::") && at.property == "SecretId";
-    let only_tells_others = is_secret_of_its_stack && of == "AWS::SSM::Parameter";
-    let takes_only_password = is_store(of);
+    let resource_type = row.resource_type.as_str();
+    let configures_it = resource_type.starts_with("AWS::SecretsManager::") && at.property == "SecretId";
+    let only_tells_others = is_secret_of_its_stack && resource_type == "AWS::SSM::Parameter";
+    let takes_only_password = is_store(resource_type);
     at.sense != Sense::Watches && !configures_it && !only_tells_others && !takes_only_password
 }

@@ -84,10 +84,10 @@ impl<'a> Outside<'a> {
     }
 
     /// Whether the lists of other stacks have to be read. If the survivors are orphans,
-    /// `of_stack` are the other resources of their stack.
-    pub fn may_need_a_leftover(&self, of_stack: &[Node]) -> bool {
+    /// `rest_of_stack` are the other resources of their stack.
+    pub fn may_need_a_leftover(&self, rest_of_stack: &[Node]) -> bool {
         let has_needs = !self.needing(self.nodes).is_empty();
-        has_needs && (of_stack.is_empty() || !self.needing(&[self.nodes, of_stack].concat()).is_empty())
+        has_needs && (rest_of_stack.is_empty() || !self.needing(&[self.nodes, rest_of_stack].concat()).is_empty())
     }
 
     /// The entries for the mark of a stack whose state or list Ebb cannot read.

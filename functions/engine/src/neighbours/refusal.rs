@@ -119,8 +119,8 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
 }
 
 fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
-    let is_beside = judge.is_here(other) && other.region.as_deref() == Some(judge.run.region.as_str());
-    let by = if is_beside { text::display(&other.stack) } else { judge.name(other) };
+    let is_in_same_place = judge.is_here(other) && other.region.as_deref() == Some(judge.run.region.as_str());
+    let by = if is_in_same_place { text::display(&other.stack) } else { judge.name(other) };
     Used { by, id: text::display(id), ..Used::default() }
 }
 

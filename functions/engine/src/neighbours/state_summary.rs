@@ -26,7 +26,8 @@ use crate::references::{GrantedPattern, IdentifierIndex, words_in};
 /// How many of the resources that lack a tag are named.
 pub(crate) const MAX_NAMED: usize = 10;
 
-/// A hash of the release's version. The index has it beside a hash of the source, and a release uses only its own index.
+/// A hash of the release's version. The index has it together with a hash of the source, and a release uses only its own
+/// index.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| hash([env!("CARGO_PKG_VERSION")]));
 
 /// What other stacks and sweeps need to know about a state.

@@ -268,10 +268,10 @@ impl<'a> Judge<'a> {
     }
 
     /// What protects a stack or one of the stacks that are nested with it.
-    pub(super) fn protection(&self, of: &Seen) -> Option<&str> {
+    pub(super) fn protection(&self, stack: &Seen) -> Option<&str> {
         let protected = self.seen.iter().filter(|other| other.protection.is_some());
         protected
-            .filter(|other| other.prefix == of.prefix && other.tree() == of.tree())
+            .filter(|other| other.prefix == stack.prefix && other.tree() == stack.tree())
             .find_map(|other| other.protection.as_deref())
     }
 

@@ -55,15 +55,15 @@ pub fn read(run: &Run, stored: Option<Result<RunRecord, RecordError>>) -> Result
         Ok(plan) => plan,
         Err(error) => return refuse(&error.to_string()),
     };
-    let of = &plan.run;
-    let is_own =
-        run.plan.as_ref() == Some(&of.run_id) && (&of.account, &of.bucket, of.key()) == (&run.account, &run.bucket, run.key());
+    let planned = &plan.run;
+    let is_own = run.plan.as_ref() == Some(&planned.run_id)
+        && (&planned.account, &planned.bucket, planned.key()) == (&run.account, &run.bucket, run.key());
     match plan.ended.as_ref().map(|ended| ended.result) {
         _ if !is_own => refuse("it was made for another stack"),
-        _ if !of.dry_run => refuse("it is a teardown, not a dry run"),
+        _ if !planned.dry_run => refuse("it is a teardown, not a dry run"),
         None => refuse("that dry run has not ended"),
         Some(RunResult::DryRun) if plan.foresight.is_none() => refuse("an older version of Ebb made it"),
-        Some(RunResult::DryRun) => match options_beyond(run, of) {
+        Some(RunResult::DryRun) => match options_beyond(run, planned) {
             more if more.is_empty() => Ok(plan),
             more => Err(exceeded(run, &[format!("the plan was made without {}", text::first(&more, MAX_NAMES, ", "))])),
         },

@@ -31,7 +31,7 @@ pub struct Foreseen {
     pub beyond: Option<Beyond>,
 }
 
-/// What a delete does besides removing the resource.
+/// What a delete does in addition to removing the resource.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]

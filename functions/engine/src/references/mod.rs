@@ -92,10 +92,10 @@ impl IdentifierIndex {
 
     /// If `row` is the replica of one of the data stores, that store is in the replica's region, too.
     pub(crate) fn add_replica(&mut self, row: &Row, region: &str) {
-        let Some(of_replica) = replicas::region_of_replica(row) else { return };
+        let Some(replica_region) = replicas::region_of_replica(row) else { return };
         for at in self.named_by(row, region, None) {
             if ebb_catalog::has_contents(&self.targets[at.target].resource_type) {
-                self.share_with(at.target, of_replica);
+                self.share_with(at.target, replica_region);
             }
         }
     }
@@ -177,15 +177,15 @@ impl IdentifierIndex {
 
     /// Whether a text that cannot be parsed has an ID of the resource that counts without evidence.
     pub(crate) fn is_in_text(&self, target: usize, text: &str) -> bool {
-        let of = &self.targets[target];
-        let text = searched(&of.resource_type, text);
-        let word = |indexed: &words::IndexedWord| folded(&of.resource_type, &indexed.word);
+        let resource = &self.targets[target];
+        let text = searched(&resource.resource_type, text);
+        let word = |indexed: &words::IndexedWord| folded(&resource.resource_type, &indexed.word);
         let is_named = |indexed: &words::IndexedWord| match indexed.kind {
             WordKind::Generated | WordKind::Host => text.contains(&word(indexed)),
             WordKind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(indexed)))),
             WordKind::Within(_) | WordKind::Domain | WordKind::Folder => false,
         };
-        of.words.iter().any(is_named)
+        resource.words.iter().any(is_named)
     }
 
     /// The hashes of the words by which `row` may name resources of other states, for the index. `self` has those of its own.
@@ -233,9 +233,9 @@ impl IdentifierIndex {
             let mut words = target.words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
             words.any(|indexed| match (&indexed.kind, mention.form) {
                 (WordKind::Within(parents), Form::Name { said }) => {
-                    let is_beside = |parent: &String| texts.iter().any(|other| has_word(other.text, parent));
+                    let is_also_named = |parent: &String| texts.iter().any(|other| has_word(other.text, parent));
                     let is_said = [at.key, said].iter().any(|key| nouns::means(key, &target.resource_type));
-                    is_said && target.is_in(region) && parents.iter().all(is_beside)
+                    is_said && target.is_in(region) && parents.iter().all(is_also_named)
                 }
                 _ => target.fits(indexed, mention, at, place),
             })

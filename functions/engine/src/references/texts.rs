@@ -150,10 +150,12 @@ fn is_of_metric(members: &Map<String, Value>, name: &str) -> bool {
 /// The variable of a container, and a parameter, have their names beside their values. A variable of CodeBuild and the
 /// attachment of a secret say in another property what they name.
 fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
-    let beside = |other: &str| members.get(other).and_then(Value::as_str);
+    let sibling = |other: &str| members.get(other).and_then(Value::as_str);
     let key = match name {
-        "Value" => beside("Type").filter(|of| ["PARAMETER_STORE", "SECRETS_MANAGER"].contains(of)).or_else(|| beside("Name")),
-        "TargetId" => beside("TargetType").filter(|of| of.starts_with("AWS::")),
+        "Value" => {
+            sibling("Type").filter(|kind| ["PARAMETER_STORE", "SECRETS_MANAGER"].contains(kind)).or_else(|| sibling("Name"))
+        }
+        "TargetId" => sibling("TargetType").filter(|kind| kind.starts_with("AWS::")),
         _ => None,
     };
     key.unwrap_or(name)

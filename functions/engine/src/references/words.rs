@@ -42,7 +42,7 @@ pub(super) enum WordKind {
     Generated,
     /// A person may have chosen it, so it counts only with evidence.
     Chosen,
-    /// It is unique only within its parents, so it counts only beside their IDs.
+    /// It is unique only within its parents, so it counts only together with their IDs.
     Within(Vec<String>),
     Host,
     Domain,

@@ -104,8 +104,8 @@ impl<'a> LastLife<'a> {
                 way.still_in_the_way.push(self.name_of(entry));
             }
         }
-        let of_life = own.iter().filter(|entry| shows_a_life(entry, self.stack)).map(|entry| entry.left_at).min();
-        way.deleted_at = of_life.or(own.iter().map(|entry| entry.left_at).max())?;
+        let life_ended_at = own.iter().filter(|entry| shows_a_life(entry, self.stack)).map(|entry| entry.left_at).min();
+        way.deleted_at = life_ended_at.or(own.iter().map(|entry| entry.left_at).max())?;
         way.has_other_lives = self.other_data().into_iter().any(|entry| self.is_of_other_life(entry));
         Some(way)
     }

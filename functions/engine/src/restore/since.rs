@@ -119,8 +119,8 @@ impl Spared {
 fn has_failed_at(run: &PastRun, entries: &[&Entry]) -> bool {
     for create in run.tried_creates().iter().filter(|create| create.physical_id.is_none()) {
         let (stack, logical_id) = split_id("", &create.id);
-        let mut of_type = entries.iter().filter(|entry| entry.takes_name() && entry.resource_type == create.resource_type);
-        if of_type.any(|entry| entry.id == create.id || run.has_met_taken_name(stack, logical_id)) {
+        let mut same_type = entries.iter().filter(|entry| entry.takes_name() && entry.resource_type == create.resource_type);
+        if same_type.any(|entry| entry.id == create.id || run.has_met_taken_name(stack, logical_id)) {
             return true;
         }
     }

@@ -22,7 +22,7 @@ use crate::{ResourceRecord, RunRecord};
 /// A result has room for so many positions. A key with more data stays until a later run finds that gone.
 const MOST_AWAITED: usize = 80;
 
-/// What a run knows besides the lists of AWS.
+/// What a run knows in addition to the lists of AWS.
 pub struct Knowledge<'a> {
     pub record: &'a RunRecord,
     /// What other runs delete first. Only a dry run may assume that.

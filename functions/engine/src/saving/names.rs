@@ -195,11 +195,14 @@ impl StackRecords {
                 key.physical_id
             );
         }
-        let of_states = short_names(stack, &self.in_states);
-        let of_list = self.names_in_list(stack);
-        let mut known: Vec<String> = self.nodes.iter().map(|node| of_states.short_name(stack, &node.id)).collect();
+        let deployed_names = short_names(stack, &self.in_states);
+        let listed_names = self.names_in_list(stack);
+        let mut known: Vec<String> = self.nodes.iter().map(|node| deployed_names.short_name(stack, &node.id)).collect();
         known.extend(
-            self.entries.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| of_list.short_name(stack, &entry.id)),
+            self.entries
+                .iter()
+                .filter(|entry| entry.is_data_for_choices())
+                .map(|entry| listed_names.short_name(stack, &entry.id)),
         );
         known.sort();
         known.dedup();
@@ -218,14 +221,14 @@ impl StackRecords {
     /// Each resource once, also if a list still has what a state records again.
     pub fn describe(&self, run: &Run, named: &NamedData) -> Vec<ChosenData> {
         let stack = run.stack.as_str();
-        let of_states = short_names(stack, &self.in_states);
-        let of_list = self.names_in_list(stack);
+        let deployed_names = short_names(stack, &self.in_states);
+        let listed_names = self.names_in_list(stack);
         let mut all = Vec::new();
         for node @ Node { id, row, .. } in &named.nodes {
             let physical_id = if row.is_nested_stack() { "" } else { row.address().unwrap_or_default() };
             all.push(ChosenData {
                 id: text::brief(short_id(stack, id), 400),
-                what: text::brief(&format!("{} {}", noun(&row.resource_type), of_states.short_name(stack, id)), 150),
+                what: text::brief(&format!("{} {}", noun(&row.resource_type), deployed_names.short_name(stack, id)), 150),
                 physical_id: text::brief(physical_id, 150),
                 is_leftover: false,
                 limit: limits::limit_for_deployed(node, self.enclosed.contains(id)),
@@ -236,7 +239,7 @@ impl StackRecords {
             if named.nodes.iter().all(|node| known.compare_names(&Known::from_row(&node.row, &run.region)) != Sameness::Same) {
                 all.push(ChosenData {
                     id: text::brief(&entry.name_in_run(), 400),
-                    what: text::brief(&format!("{} {}", entry.noun(), of_list.short_name(stack, &entry.id)), 150),
+                    what: text::brief(&format!("{} {}", entry.noun(), listed_names.short_name(stack, &entry.id)), 150),
                     physical_id: if entry.nested_stack().is_some() {
                         String::new()
                     } else {
@@ -254,9 +257,9 @@ impl StackRecords {
     pub fn saved_with(&self, run: &Run, named: &NamedData) -> SavedData {
         let mut saved = SavedData::from_entries(run.key(), named.entries.clone());
         saved.nodes.clone_from(&named.nodes);
-        let of_states = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
-        let of_list = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
-        for id in of_states.chain(of_list) {
+        let deployed_stacks = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
+        let listed_stacks = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
+        for id in deployed_stacks.chain(listed_stacks) {
             let nested = nesting::nested_name(nesting::stack_of(id), nesting::logical_id_of(id));
             saved.nodes.extend(self.nodes.iter().filter(|node| nesting::is_within(&node.stack, &nested)).cloned());
         }
@@ -277,15 +280,15 @@ impl StackRecords {
 
     /// What people read for the keys: the ID or the alias of each, after its name if it is the stack's own.
     pub fn describe_keys(&self, stack: &str, saved: &SavedData) -> Vec<String> {
-        let of_states = short_names(stack, &self.in_states);
-        let of_list = self.names_in_list(stack);
+        let deployed_names = short_names(stack, &self.in_states);
+        let listed_names = self.names_in_list(stack);
         let mut keys = Vec::new();
         for key in &saved.keys {
             let node = self.nodes.iter().find(|node| node.row.physical_id.as_deref().and_then(key_id) == Some(key));
             let entry = self.entries.iter().find(|entry| key_id(&entry.physical_id) == Some(key));
             let name = node
-                .map(|node| of_states.short_name(stack, &node.id))
-                .or(entry.map(|entry| of_list.short_name(stack, &entry.id)));
+                .map(|node| deployed_names.short_name(stack, &node.id))
+                .or(entry.map(|entry| listed_names.short_name(stack, &entry.id)));
             keys.push(text::brief(&name.map_or_else(|| key.clone(), |name| format!("{name} ({key})")), 150));
         }
         keys

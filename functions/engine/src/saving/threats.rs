@@ -63,12 +63,12 @@ impl SavedData {
 
     /// The IDs of the teardown's resources that it would retain if it knew of the choice.
     fn needed_in(&self, RunningTeardown { stack, nodes, entries, .. }: &RunningTeardown) -> BTreeSet<String> {
-        let is_beside = stack.sibling(&self.stack.stack) == self.stack;
+        let is_in_same_place = stack.sibling(&self.stack.stack) == self.stack;
         let mut ids = BTreeSet::new();
         let mut survivors = Vec::new();
         for (n, node) in nodes.iter().enumerate() {
             // A nested stack has no identity in AWS.
-            let is_own = is_beside && self.nodes.iter().any(|saved| saved.id == node.id);
+            let is_own = is_in_same_place && self.nodes.iter().any(|saved| saved.id == node.id);
             if is_own || self.has(&Known::from_row(&node.row, &stack.region)) || self.has_key(&node.row) {
                 ids.insert(node.id.clone());
                 survivors.push(Survivor { node: n, cause: Cause::Request });
@@ -94,9 +94,9 @@ impl SavedData {
     /// Ebb deletes by name, so a record of an earlier resource with that name counts.
     fn has(&self, other: &Known<'_>) -> bool {
         let region = &self.stack.region;
-        let of_states = self.nodes.iter().map(|node| Known::from_row(&node.row, region));
-        let of_list = self.entries.iter().map(|entry| Known::from_entry(entry, region));
-        of_states.chain(of_list).any(|own| own.compare_names(other) != Sameness::Different)
+        let deployed = self.nodes.iter().map(|node| Known::from_row(&node.row, region));
+        let listed = self.entries.iter().map(|entry| Known::from_entry(entry, region));
+        deployed.chain(listed).any(|own| own.compare_names(other) != Sameness::Different)
     }
 
     fn has_key(&self, row: &Row) -> bool {

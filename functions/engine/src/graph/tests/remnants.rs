@@ -115,7 +115,7 @@ fn a_state_remembers_the_remnants_that_a_request_retains() {
 
 #[test]
 fn the_journal_adds_only_what_a_failed_create_has_made() {
-    let of = |operation: Value, more: Value| {
+    let remnants_after = |operation: Value, more: Value| {
         let mut segment = json!({"failedOperations": [operation]});
         segment.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         sorted(&with_journal(state(json!({})), json!([segment])))
@@ -125,7 +125,7 @@ fn the_journal_adds_only_what_a_failed_create_has_made() {
         operation[name] = value;
         operation
     };
-    assert_eq!(of(created("New", "lost"), json!({})), [vec!["lost"], vec![]]);
+    assert_eq!(remnants_after(created("New", "lost"), json!({})), [vec!["lost"], vec![]]);
     for (operation, more) in [
         (created("New", "current"), json!({})),
         (with("changeType", json!("UPDATE")), json!({})),
@@ -134,7 +134,7 @@ fn the_journal_adds_only_what_a_failed_create_has_made() {
         (created("New", "lost"), json!({"reason": "nested-pending-parent"})),
         (created("New", "lost"), json!({"importedResources": [{"logicalId": "New"}]})),
     ] {
-        assert_eq!(of(operation.clone(), more.clone()), [[""; 0]; 2], "{operation} {more}");
+        assert_eq!(remnants_after(operation.clone(), more.clone()), [[""; 0]; 2], "{operation} {more}");
     }
 }
 

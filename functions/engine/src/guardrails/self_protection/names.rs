@@ -6,7 +6,7 @@ use ebb_model::{is_account, is_region};
 use super::PARTS;
 
 const MACHINES: [&str; 5] = ["teardown", "segment", "keeper", "sweep", "notify"];
-/// Besides those of the functions and of the state machines.
+/// The roles in addition to those of the functions and of the state machines.
 const ROLES: [&str; 2] = ["trigger", "schedule"];
 const POLICIES: [&str; 3] = ["viewer", "operator", "pipeline"];
 const RULES: [&str; 3] = ["ended", "ended-badly", "requested"];
@@ -19,8 +19,8 @@ pub(super) struct InstallationNames<'a> {
 impl InstallationNames<'_> {
     pub(super) fn is_role(self, name: &str) -> bool {
         let is_part = |part: &str| {
-            let of_machine = part.strip_suffix("-machine").is_some_and(|machine| MACHINES.contains(&machine));
-            of_machine || PARTS.contains(&part) || ROLES.contains(&part) || is_delete_role(part)
+            let is_machine = part.strip_suffix("-machine").is_some_and(|machine| MACHINES.contains(&machine));
+            is_machine || PARTS.contains(&part) || ROLES.contains(&part) || is_delete_role(part)
         };
         self.regional_part(name).is_some_and(is_part) || is_role_of_target(name, &format!("{}-target", self.app))
     }

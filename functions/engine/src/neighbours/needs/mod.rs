@@ -235,7 +235,7 @@ impl Needable {
         for row in &rows[..recorded] {
             let removed = Entries::from_row(row)
                 .into_iter()
-                .flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
+                .flat_map(|own| self.notifications.iter().filter(move |(_, entries)| entries.include(&own)));
             for (id, _) in removed {
                 add(&mut uses, id, Use::by(row, How::Notifications));
             }

@@ -96,8 +96,8 @@ fn a_store_is_found_however_a_property_names_it() {
         assert_eq!(named_by(properties.clone()), [(store.to_owned(), How::Property)], "{properties}");
     }
     // Its id is the stream's ARN.
-    let of_stream = needs("AWS::Kinesis::ResourcePolicy", STREAM, json!({"ResourceArn": STREAM}));
-    assert_eq!(of_stream, [("Stream".to_owned(), How::Property)]);
+    let stream_needs = needs("AWS::Kinesis::ResourcePolicy", STREAM, json!({"ResourceArn": STREAM}));
+    assert_eq!(stream_needs, [("Stream".to_owned(), How::Property)]);
 }
 
 #[test]

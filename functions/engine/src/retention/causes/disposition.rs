@@ -69,7 +69,7 @@ fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Reasons) {
 fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Reasons) -> Vec<(usize, String)> {
     let (links, mut handlers) = (Links::among(nodes, &run.region), Vec::new());
     for (container, node) in nodes.iter().enumerate() {
-        let stays = || nodes.iter().any(|of| of.fate.is_retained() && (of.id == node.id || of.encloses(&node.stack)));
+        let stays = || nodes.iter().any(|other| other.fate.is_retained() && (other.id == node.id || other.encloses(&node.stack)));
         if let Some(why) = chosen.get(&node.id)
             && stays()
         {

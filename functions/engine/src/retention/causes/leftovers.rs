@@ -232,8 +232,9 @@ pub(crate) fn staying_with(
     // In a state, an attachment links a secret to its database. Lists have no attachments, so the database's entry names its
     // secrets.
     if let Some((follow, secret)) = follows(cause, Link::Configures).zip(entry(state, node)) {
-        let is_attached =
-            |&other: &usize| entry(state, other).is_some_and(|of| of.facts.attached_secrets.contains(&secret.physical_id));
+        let is_attached = |&other: &usize| {
+            entry(state, other).is_some_and(|database| database.facts.attached_secrets.contains(&secret.physical_id))
+        };
         staying.extend((0..state.graph.nodes().len()).filter(is_attached).map(|database| (database, follow.then)));
     }
     let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else {

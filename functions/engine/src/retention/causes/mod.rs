@@ -118,8 +118,8 @@ fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &BucketKey) {
             format!("it is {what}"),
         ),
         BucketKey::Denied => {
-            let of_kms = graph.nodes().iter().filter(|node| node.row.resource_type.starts_with("AWS::KMS::"));
-            let keys = of_kms.filter(|node| record.confirmation(node).is_none()).map(|node| node.id.clone());
+            let kms_nodes = graph.nodes().iter().filter(|node| node.row.resource_type.starts_with("AWS::KMS::"));
+            let keys = kms_nodes.filter(|node| record.confirmation(node).is_none()).map(|node| node.id.clone());
             (keys.collect(), format!("it may be {what}. Allow s3:GetEncryptionConfiguration on the bucket"))
         }
     };

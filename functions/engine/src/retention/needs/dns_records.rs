@@ -56,10 +56,10 @@ pub(crate) fn staying_records(
         return staying;
     }
     for zone in links.needed(node, |used, _| used == ZONE) {
-        let Some(of_zone) = rows[zone].filter(|row| row.is_retained()) else { continue };
+        let Some(zone_row) = rows[zone].filter(|row| row.is_retained()) else { continue };
         // As for any item, its own `Delete` wins over the zone's `Retain`, but not over a saving.
-        let stays =
-            of_zone.has_reason(Code::RetainedByRequest) || of_zone.has_reason(Code::Retained) && group.deletion_policy.is_none();
+        let stays = zone_row.has_reason(Code::RetainedByRequest)
+            || zone_row.has_reason(Code::Retained) && group.deletion_policy.is_none();
         for (position, member) in group.records_of_group().iter().enumerate() {
             if stays && !links.leads_out(member, node, zone) {
                 staying.push(position);

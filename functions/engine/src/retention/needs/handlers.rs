@@ -37,8 +37,8 @@ pub(super) fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
         }
         let working = working_for(&links, custom, &mut known_steps);
         let access = Access::new(&links, custom, &working, &own);
-        for (other, of) in graph.nodes().iter().enumerate() {
-            if working.contains(&other) || access.may_come_from(&of.row, &own) {
+        for (other, other_node) in graph.nodes().iter().enumerate() {
+            if working.contains(&other) || access.may_come_from(&other_node.row, &own) {
                 edges.push((custom, other));
             }
         }

@@ -160,8 +160,8 @@ pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<H
     let add = |held: &mut BTreeMap<String, Vec<Holder>>, node: usize| {
         let cause = retained(node).and_then(Cause::from_retained_row).unwrap_or(Cause::Copy);
         let Some(holder) = holder(&record.run, &nodes[node], cause) else { return };
-        let of = &nodes[node].row.resource_type;
-        let can_have_password = is_data(of) && of != SECRET && cause != Cause::Shared;
+        let resource_type = &nodes[node].row.resource_type;
+        let can_have_password = is_data(resource_type) && resource_type != SECRET && cause != Cause::Shared;
         for stay in walk(&links, &[Survivor { node, cause }], HowItStays::Retained, |node| retained(node).is_some()) {
             // Another stack can import a password without its database, whichever reason has retained it.
             let is_password = can_have_password && nodes[stay.node].row.resource_type == SECRET;

@@ -109,13 +109,13 @@ impl Link {
         Link::OldCopy,
     ];
 
-    /// The links with which a resource of the type `of` can need one of the type `other`, apart from keys.
-    pub(crate) fn possible(of: &str, other: &str) -> impl Iterator<Item = Link> {
+    /// The links with which a resource of the type `own_type` can need one of the type `other`, apart from keys.
+    pub(crate) fn possible(own_type: &str, other: &str) -> impl Iterator<Item = Link> {
         let links = [
             (Link::Password, other == SECRET),
-            (Link::Network, is_holder(of) && held(other).is_some()),
-            (Link::Container, is_content(of, other)),
-            (Link::Parent, parts::deleted_with(of).is_some() && service(of) == service(other)),
+            (Link::Network, is_holder(own_type) && held(other).is_some()),
+            (Link::Container, is_content(own_type, other)),
+            (Link::Parent, parts::deleted_with(own_type).is_some() && service(own_type) == service(other)),
             (Link::RunsWith, runs_with(other, "LoggingConfig")),
             (Link::Uses, true),
         ];
@@ -189,7 +189,7 @@ impl<'a> Links<'a> {
 
     /// The resources that are `link` to `node`, sorted by id.
     pub(crate) fn from(&self, node: usize, link: Link) -> Vec<usize> {
-        let of = self.type_of(node);
+        let own_type = self.type_of(node);
         let mut found = match link {
             Link::Key => {
                 let aliases = self.credentials(node, |name| name == ALIAS);
@@ -197,20 +197,22 @@ impl<'a> Links<'a> {
             }
             Link::Alias => self.credentials(node, |name| name == ALIAS),
             Link::Password => [self.credentials(node, |name| name == SECRET), self.attachments(node)].concat(),
-            Link::SecretPart if of == SECRET => {
+            Link::SecretPart if own_type == SECRET => {
                 self.needing(node, |part, at| at == "SecretId" && part.starts_with("AWS::SecretsManager::") && part != ATTACHMENT)
             }
-            Link::Network if is_holder(of) => network::held_by(self, node).into_keys().collect(),
-            Link::OptionGroup if is_holder(of) || ebb_catalog::copies::is_copy(of) => {
+            Link::Network if is_holder(own_type) => network::held_by(self, node).into_keys().collect(),
+            Link::OptionGroup if is_holder(own_type) || ebb_catalog::copies::is_copy(own_type) => {
                 self.needed(node, |used, _| used == "AWS::RDS::OptionGroup")
             }
-            Link::Store if is_holder(of) => self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at)),
+            Link::Store if is_holder(own_type) => {
+                self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at))
+            }
             Link::Container => self.containers(node),
             Link::Contents => self.contents(node),
-            Link::Item if parts::is_store(of) => self.items(node),
-            Link::Parent => match parts::deleted_with(of) {
+            Link::Item if parts::is_store(own_type) => self.items(node),
+            Link::Parent => match parts::deleted_with(own_type) {
                 Some(property) => {
-                    self.needed(node, |parent, at| at == property && service(parent) == service(of) && parent != of)
+                    self.needed(node, |parent, at| at == property && service(parent) == service(own_type) && parent != own_type)
                 }
                 None => Vec::new(),
             },
@@ -218,26 +220,27 @@ impl<'a> Links<'a> {
             Link::OwnRole if needs_its_role(self.row(node)) => self.needed(node, |used, _| used == "AWS::IAM::Role"),
             // The subnet of a NAT gateway is also its way to the internet, and a distribution works with all that it blocks.
             Link::Uses => {
-                let uses_all = !is_holder(of) || matches!(of, "AWS::EC2::NatGateway" | "AWS::CloudFront::Distribution");
+                let uses_all =
+                    !is_holder(own_type) || matches!(own_type, "AWS::EC2::NatGateway" | "AWS::CloudFront::Distribution");
                 self.needed(node, |used, at| uses_all || !network::is_held(used, at))
             }
             Link::Grants => self.named(node).iter().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
             Link::GrantedData => {
                 self.from(node, Link::Grants).into_iter().filter(|&used| parts::is_store(self.type_of(used))).collect()
             }
-            Link::Restriction if parts::is_store(of) => {
+            Link::Restriction if parts::is_store(own_type) => {
                 let is_restriction = |policy: &Row| policy.resource_type.ends_with("Policy") && statements::restricts(policy);
                 self.from(node, Link::Setting).into_iter().filter(|&setting| is_restriction(self.row(setting))).collect()
             }
             Link::Setting => self.needing(node, |part, at| {
-                !is_content(part, of) && parts::set_in(part).is_some_and(|set_in| set_in.contains(&at))
+                !is_content(part, own_type) && parts::set_in(part).is_some_and(|set_in| set_in.contains(&at))
             }),
             // An attachment depends on its database, so it would be gone before a shared database is given up.
-            Link::Configures => [self.needing(node, |part, at| configures(part, at, of)), self.attachments(node)].concat(),
-            Link::Member => self.needing(node, |part, _| ebb_catalog::find(of).members.contains(&part)),
-            Link::MayEmpty if ebb_catalog::has_contents(of) => self.handlers(node),
+            Link::Configures => [self.needing(node, |part, at| configures(part, at, own_type)), self.attachments(node)].concat(),
+            Link::Member => self.needing(node, |part, _| ebb_catalog::find(own_type).members.contains(&part)),
+            Link::MayEmpty if ebb_catalog::has_contents(own_type) => self.handlers(node),
             Link::Empties => emptiers::stopped_by_retain(self, node),
-            Link::Handler if !ebb_catalog::has_contents(of) && may_be_changed(of) => self.handlers(node),
+            Link::Handler if !ebb_catalog::has_contents(own_type) && may_be_changed(own_type) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
             Link::SecretPart
@@ -346,7 +349,7 @@ impl<'a> Links<'a> {
     /// The resources that the state records as dependencies of `node`.
     pub(super) fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
         let by_name = self.by_name.get_or_init(|| {
-            self.nodes.iter().enumerate().map(|(n, of)| ((of.stack.as_str(), of.row.logical_id.as_str()), n)).collect()
+            self.nodes.iter().enumerate().map(|(n, node)| ((node.stack.as_str(), node.row.logical_id.as_str()), n)).collect()
         });
         let Node { stack, row, .. } = &self.nodes[node];
         row.dependencies.iter().filter_map(move |id| by_name.get(&(stack.as_str(), id.as_str())).copied())
@@ -368,7 +371,7 @@ impl<'a> Links<'a> {
                     || self.nodes[node].stack == self.nodes[other].stack || row.is_nested_stack() || holds_mask(&row.properties);
                 graph.needs(node).contains(&other) && !graph.is_only_depends_on(node, other) && counts()
             }
-            None => self.dependencies(node).any(|of| of == other) && may_name(&row.properties, self.row(other)),
+            None => self.dependencies(node).any(|dependency| dependency == other) && may_name(&row.properties, self.row(other)),
         };
         let candidates = self.all_credentials().iter().copied().filter(|&other| is_meant(self.type_of(other)));
         candidates.filter(|&other| may_use(other) || self.named(node).iter().any(|at| at.target == other)).collect()
@@ -381,7 +384,7 @@ impl<'a> Links<'a> {
             let properties = &self.row(other).properties;
             self.type_of(other) == ATTACHMENT
                 && properties.get("TargetId").zip(row.physical_id.as_deref()).is_some_and(|(target, id)| target == id)
-                && properties.get("TargetType").is_none_or(|of| *of == *row.resource_type)
+                && properties.get("TargetType").is_none_or(|target_type| *target_type == *row.resource_type)
         };
         self.all_credentials().iter().copied().filter(is_attached).collect()
     }
@@ -396,11 +399,13 @@ impl<'a> Links<'a> {
     }
 
     fn contents(&self, node: usize) -> Vec<usize> {
-        let of = self.type_of(node);
-        if !ebb_catalog::has_contents(of) && !ebb_catalog::find(of).contains.iter().any(|part| parts::has_data_of(part, of)) {
+        let own_type = self.type_of(node);
+        if !ebb_catalog::has_contents(own_type)
+            && !ebb_catalog::find(own_type).contains.iter().any(|part| parts::has_data_of(part, own_type))
+        {
             return Vec::new();
         }
-        let mut contents = self.needing(node, |part, _| parts::has_data_of(part, of));
+        let mut contents = self.needing(node, |part, _| parts::has_data_of(part, own_type));
         // By default, the delete of a knowledge base or of its data source removes their vectors from the store.
         // https://docs.aws.amazon.com/bedrock/latest/userguide/kb-delete.html
         for base in self.needing(node, |by, at| by == "AWS::Bedrock::KnowledgeBase" && at == "StorageConfiguration") {
@@ -414,9 +419,10 @@ impl<'a> Links<'a> {
     }
 
     fn items(&self, store: usize) -> Vec<usize> {
-        let of = self.type_of(store);
-        let mut items =
-            self.needing(store, |part, at| is_content(part, of) && !parts::has_data_of(part, of) && says_where(at, of));
+        let store_type = self.type_of(store);
+        let mut items = self.needing(store, |part, at| {
+            is_content(part, store_type) && !parts::has_data_of(part, store_type) && says_where(at, store_type)
+        });
         items.retain(|&item| !self.leads_elsewhere(item, store));
         items.extend(self.needing(store, |part, at| parts::item_in(part) == Some(at)));
         items
@@ -438,7 +444,9 @@ impl<'a> Links<'a> {
             let name = self.type_of(custom);
             match ebb_catalog::helpers::target(name) {
                 _ if name == NOTIFICATIONS => false,
-                Some(target) => self.needed(custom, |of, at| of == target.resource_type && at == target.property).contains(&node),
+                Some(target) => {
+                    self.needed(custom, |used, at| used == target.resource_type && at == target.property).contains(&node)
+                }
                 None if ebb_catalog::is_cdk_helper(name) => self.needed(custom, |_, _| true).contains(&node),
                 None => self.reaches(custom, node),
             }

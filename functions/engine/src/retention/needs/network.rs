@@ -48,7 +48,8 @@ pub(super) fn held_by(links: &Links<'_>, blocker: usize) -> BTreeMap<usize, usiz
 pub(super) fn may_be_in(graph: &Graph, node: usize, container: usize) -> bool {
     let nodes = graph.nodes();
     let with_stacks_around = |inner: usize| {
-        let stack_of = |&of: &usize| graph.needs(of).iter().copied().find(|&row| nodes[row].encloses(&nodes[of].stack));
+        let stack_of =
+            |&nested: &usize| graph.needs(nested).iter().copied().find(|&row| nodes[row].encloses(&nodes[nested].stack));
         std::iter::successors(Some(inner), stack_of)
     };
     let has_edge = |from: usize, to: usize| {
@@ -65,7 +66,7 @@ fn has_public_address<'a>(blocker: &Row, mut held: impl Iterator<Item = &'a Row>
         "AWS::EC2::NatGateway" => property("ConnectivityType").is_none_or(|kind| kind == "public"),
         "AWS::ElasticLoadBalancing::LoadBalancer" | "AWS::ElasticLoadBalancingV2::LoadBalancer" => {
             property("Scheme").is_none_or(|scheme| scheme == "internet-facing")
-                && property("Type").is_none_or(|of| of != "gateway")
+                && property("Type").is_none_or(|kind| kind != "gateway")
         }
         "AWS::AutoScaling::AutoScalingGroup" | "AWS::EC2::Instance" => {
             held.any(|subnet| is_true(subnet.properties.get("MapPublicIpOnLaunch")))

@@ -10,10 +10,10 @@ use crate::Graph;
 
 /// The graph in which data also needs its keys and passwords, and each custom resource what its handler works with.
 pub fn graph_with_named_needs(mut graph: Graph, region: &str) -> Graph {
-    let of_data = needs_of_data(&graph, region);
-    graph.add_needs_of_data(of_data);
-    let of_handlers = handlers::edges(&graph, region);
-    graph.add_handler_needs(of_handlers);
+    let data_needs = needs_of_data(&graph, region);
+    graph.add_needs_of_data(data_needs);
+    let handler_needs = handlers::edges(&graph, region);
+    graph.add_handler_needs(handler_needs);
     graph
 }
 

@@ -46,7 +46,8 @@ pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let nodes = links.nodes();
     let retained = |node: usize| Some(Survivor { node, cause: Cause::from_retained_row(resources.get(&nodes[node].id)?)? });
     let copied = |node: usize| why_copy_stays(run, &nodes[node]).map(|_| Survivor { node, cause: Cause::Copy });
-    let mut survivors: Vec<Survivor> = (0..nodes.len()).filter_map(retained).filter(|of| of.cause != Cause::Neighbour).collect();
+    let mut survivors: Vec<Survivor> =
+        (0..nodes.len()).filter_map(retained).filter(|survivor| survivor.cause != Cause::Neighbour).collect();
     survivors.sort_by_key(|survivor| &nodes[survivor.node].id);
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {

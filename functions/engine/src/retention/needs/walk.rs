@@ -31,7 +31,7 @@ pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays
     let mut next: VecDeque<(Survivor, Survivor)> = survivors.iter().map(|&survivor| (survivor, survivor)).collect();
     let mut stays = Vec::new();
     while let Some((survivor, Survivor { node: with, cause })) = next.pop_front() {
-        for step in steps(links, Survivor { node: with, cause }, |of| of == effect) {
+        for step in steps(links, Survivor { node: with, cause }, |found| found == effect) {
             let Step { node, link, then, .. } = step;
             // A handler that only depends on a part, or on a key, has nothing to do with the survivor.
             if (link != Link::Handler || with == survivor.node) && node != survivor.node && can_stay(node) {

@@ -1,5 +1,5 @@
-//! Needs that are no plain ARN in a plain property. Each is planted into stacks that cdkd has deployed, beside a like text that
-//! is no need.
+//! Needs that are no plain ARN in a plain property. Each is planted into stacks that cdkd has deployed, together with a similar
+//! text that is no need.
 
 use serde_json::{Value, json};
 
@@ -28,11 +28,11 @@ fn trusting(effect: &str, principal: Value) -> Value {
 
 #[test]
 fn a_role_needs_the_identity_provider_that_it_trusts_and_no_other_principal() {
-    let of_eks = format!("{IAM}:oidc-provider/oidc.eks.us-east-1.amazonaws.com/id/0A1B2C3D4E5F0A1B2C3D4E5F0A1B2C3D");
+    let eks_provider = format!("{IAM}:oidc-provider/oidc.eks.us-east-1.amazonaws.com/id/0A1B2C3D4E5F0A1B2C3D4E5F0A1B2C3D");
     for (resource_type, arn) in [
         ("AWS::IAM::OIDCProvider", GITHUB),
         ("Custom::AWSCDKOpenIdConnectProvider", GITHUB),
-        ("Custom::AWSCDKOpenIdConnectProvider", &of_eks),
+        ("Custom::AWSCDKOpenIdConnectProvider", &eks_provider),
         ("AWS::IAM::SAMLProvider", &format!("{IAM}:saml-provider/Okta")),
     ] {
         for (policy, expected) in [
@@ -136,11 +136,12 @@ fn a_folder_names_the_parameters_in_it_with_a_hint_or_a_grant() {
 
 #[test]
 fn a_container_and_a_build_can_name_a_parameter_without_a_variable() {
-    let of_build = |kind: &str| json!({"EnvironmentVariables": [{"Name": "POOL", "Type": kind, "Value": "/platform/pool"}]});
+    let build_environment =
+        |kind: &str| json!({"EnvironmentVariables": [{"Name": "POOL", "Type": kind, "Value": "/platform/pool"}]});
     for (properties, count) in [
         (json!({"ContainerDefinitions": [{"Secrets": [{"Name": "POOL", "ValueFrom": "/platform/pool"}]}]}), 1),
-        (json!({"Environment": of_build("PARAMETER_STORE")}), 1),
-        (json!({"Environment": of_build("PLAINTEXT")}), 0),
+        (json!({"Environment": build_environment("PARAMETER_STORE")}), 1),
+        (json!({"Environment": build_environment("PLAINTEXT")}), 0),
     ] {
         let mut team = Bucket::from_folder("team");
         team.plant("Job", "Planted", "AWS::ECS::TaskDefinition", "job", properties.clone());

@@ -28,7 +28,7 @@ const CAUSES: [Cause; 11] = [
 
 /// A survivor and one other resource, which is `link` to it.
 fn pair(link: Link) -> Vec<Node> {
-    let of = |survivor: (&str, &str, Value), other: (&str, &str, Value)| {
+    let both = |survivor: (&str, &str, Value), other: (&str, &str, Value)| {
         rows(json!([["Survivor", survivor.0, survivor.1, survivor.2], ["Other", other.0, other.1, other.2]]))
     };
     let (none, bucket) = (|| json!({}), || ("AWS::S3::Bucket", "photos", json!({})));
@@ -36,48 +36,50 @@ fn pair(link: Link) -> Vec<Node> {
     let (db, function) =
         (|properties| ("AWS::RDS::DBInstance", "db", properties), |properties| ("AWS::Lambda::Function", "f", properties));
     match link {
-        Link::Key => of(db(json!({"KmsKeyId": KEY})), ("AWS::KMS::Key", KEY, none())),
-        Link::Alias => of(db(json!({"KmsKeyId": "alias/db"})), ("AWS::KMS::Alias", "alias/db", none())),
-        Link::Password => of(db(json!({"MasterUserPassword": format!("{{{{resolve:secretsmanager:{SECRET}}}}}")})), secret()),
-        Link::SecretPart => of(secret(), ("AWS::SecretsManager::RotationSchedule", "r", json!({"SecretId": SECRET}))),
-        Link::Network => of(db(json!({"VPCSecurityGroups": ["sg-1"]})), ("AWS::EC2::SecurityGroup", "sg-1", none())),
-        Link::OptionGroup => of(db(json!({"OptionGroupName": "audit"})), ("AWS::RDS::OptionGroup", "audit", none())),
-        Link::Store => of(db(json!({"DBClusterIdentifier": "shop"})), ("AWS::RDS::DBCluster", "shop", none())),
+        Link::Key => both(db(json!({"KmsKeyId": KEY})), ("AWS::KMS::Key", KEY, none())),
+        Link::Alias => both(db(json!({"KmsKeyId": "alias/db"})), ("AWS::KMS::Alias", "alias/db", none())),
+        Link::Password => both(db(json!({"MasterUserPassword": format!("{{{{resolve:secretsmanager:{SECRET}}}}}")})), secret()),
+        Link::SecretPart => both(secret(), ("AWS::SecretsManager::RotationSchedule", "r", json!({"SecretId": SECRET}))),
+        Link::Network => both(db(json!({"VPCSecurityGroups": ["sg-1"]})), ("AWS::EC2::SecurityGroup", "sg-1", none())),
+        Link::OptionGroup => both(db(json!({"OptionGroupName": "audit"})), ("AWS::RDS::OptionGroup", "audit", none())),
+        Link::Store => both(db(json!({"DBClusterIdentifier": "shop"})), ("AWS::RDS::DBCluster", "shop", none())),
         Link::Container => rows(json!([
             ["Survivor", "AWS::Glue::Table", "sales|items", {"CatalogId": "1"}, ["Other"]],
             ["Other", "AWS::Glue::Database", "sales"],
         ])),
-        Link::Contents => of(
+        Link::Contents => both(
             ("AWS::Timestream::Database", "sales", none()),
             ("AWS::Timestream::Table", "sales|items", json!({"DatabaseName": "sales"})),
         ),
         Link::Item => {
-            of(("AWS::Glue::Database", "sales", none()), ("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"})))
+            both(("AWS::Glue::Database", "sales", none()), ("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"})))
         }
         Link::Parent => {
-            of(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
+            both(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
         }
-        Link::RunsWith => of(function(json!({"Role": "arn:aws:iam::123456789012:role/app"})), ("AWS::IAM::Role", "app", none())),
-        Link::OwnRole => of(
+        Link::RunsWith => {
+            both(function(json!({"Role": "arn:aws:iam::123456789012:role/app"})), ("AWS::IAM::Role", "app", none()))
+        }
+        Link::OwnRole => both(
             ("AWS::Cognito::UserPoolGroup", "pool|admins", json!({"RoleArn": "arn:aws:iam::123456789012:role/app"})),
             ("AWS::IAM::Role", "app", none()),
         ),
-        Link::Uses => of(function(json!({"Environment": {"Variables": {"TABLE": "orders"}}})), table()),
-        Link::Grants => of(("AWS::IAM::Role", "app", json!({"Policies": [{"Statement": [{"Resource": TABLE}]}]})), table()),
+        Link::Uses => both(function(json!({"Environment": {"Variables": {"TABLE": "orders"}}})), table()),
+        Link::Grants => both(("AWS::IAM::Role", "app", json!({"Policies": [{"Statement": [{"Resource": TABLE}]}]})), table()),
         Link::GrantedData => pair(Link::Grants),
         Link::Restriction => {
             let policy = json!({"Bucket": "photos", "PolicyDocument": {"Statement": [{"Effect": "Deny", "Action": "s3:*"}]}});
-            of(bucket(), ("AWS::S3::BucketPolicy", "photos", policy))
+            both(bucket(), ("AWS::S3::BucketPolicy", "photos", policy))
         }
         Link::Empties => pair(Link::MayEmpty),
-        Link::Setting => of(bucket(), ("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos"}))),
+        Link::Setting => both(bucket(), ("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos"}))),
         Link::Configures => {
-            of(table(), ("AWS::ApplicationAutoScaling::ScalableTarget", "t", json!({"ResourceId": "table/orders"})))
+            both(table(), ("AWS::ApplicationAutoScaling::ScalableTarget", "t", json!({"ResourceId": "table/orders"})))
         }
-        Link::Member => of(("AWS::RDS::DBCluster", "shop", none()), db(json!({"DBClusterIdentifier": "shop"}))),
-        Link::MayEmpty => of(bucket(), ("Custom::Cleaner", "c", json!({"Targets": ["photos"]}))),
-        Link::Handler => of(secret(), ("Custom::Seed", "s", json!({"Into": SECRET}))),
-        Link::Notifications => of(bucket(), ("Custom::S3BucketNotifications", "n", json!({"BucketName": "photos"}))),
+        Link::Member => both(("AWS::RDS::DBCluster", "shop", none()), db(json!({"DBClusterIdentifier": "shop"}))),
+        Link::MayEmpty => both(bucket(), ("Custom::Cleaner", "c", json!({"Targets": ["photos"]}))),
+        Link::Handler => both(secret(), ("Custom::Seed", "s", json!({"Into": SECRET}))),
+        Link::Notifications => both(bucket(), ("Custom::S3BucketNotifications", "n", json!({"BucketName": "photos"}))),
         Link::OldCopy => {
             let old = json!({"resourceType": table().0, "physicalId": "old", "properties": {}});
             let old = json!([{"logicalId": "Survivor", "supersededAt": 5, "state": old}]);
@@ -152,8 +154,8 @@ fn between_stacks_the_property_decides() {
     let (plain, anyone) = (NamedResource::default(), Other::default());
     let (store, exported) = (NamedResource { is_store: true, ..plain }, NamedResource { is_exported: true, ..plain });
     let (confirmed, named) = (
-        |of| NamedResource { is_confirmed: true, ..of },
-        |of| NamedResource { is_retained: true, is_in_retain_resources: true, ..of },
+        |base| NamedResource { is_confirmed: true, ..base },
+        |base| NamedResource { is_retained: true, is_in_retain_resources: true, ..base },
     );
     let with = |relation| Other { relation, ..anyone };
     for (how, named, other, expected) in [

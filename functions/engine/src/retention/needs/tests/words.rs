@@ -49,13 +49,13 @@ impl Bucket {
 
     /// Everything that other stacks name of it, as `Stack/LogicalId How LogicalId`.
     pub(super) fn named(&self, stack: &str) -> Vec<String> {
-        let of = |seen: &Seen| {
+        let needs_as_lines = |seen: &Seen| {
             let needs = seen.overlap.needs.iter();
             Vec::from_iter(
                 needs.map(|(id, found)| format!("{}/{} {:?} {}", seen.stack, found.by, found.how, &id[stack.len() + 1..])),
             )
         };
-        self.around(stack).2.iter().flat_map(of).collect()
+        self.around(stack).2.iter().flat_map(needs_as_lines).collect()
     }
 
     pub(super) fn judge(&self, stack: &str) -> Result<NeighbourVerdict> {
@@ -161,15 +161,15 @@ fn no_preview_of_a_team_names_another() {
 fn every_line_of_the_refusal_of_a_platform_is_true() {
     let team = Bucket::from_folder("team");
     let uses = team.judge("Platform").unwrap_err().used_by.unwrap().uses;
-    let of_preview = |n: u32| {
+    let preview_uses = |n: u32| {
         [
             format!("Preview-{n}-Api in us-east-1 imports platform-alerts"),
             format!("Preview-{n}-Data in us-east-1 uses BusEA82B648 in Outbox27BBF20A"),
             format!("Preview-{n}-Data in us-east-1 uses Key961B73FD in OrdersA9B65338"),
         ]
     };
-    assert_eq!(uses, [1, 12, 7].map(of_preview).concat());
-    let of_web = Vec::from_iter(team.named("Platform").into_iter().filter(|line| line.starts_with("Preview-1-Web/")));
-    assert_eq!(of_web, ["Preview-1-Web/Board47D7A2D0 Watches Lb1928D9D6", "Preview-1-Web/Dns94489CFC Contents ZoneA5DE4B68"]);
+    assert_eq!(uses, [1, 12, 7].map(preview_uses).concat());
+    let web_uses = Vec::from_iter(team.named("Platform").into_iter().filter(|line| line.starts_with("Preview-1-Web/")));
+    assert_eq!(web_uses, ["Preview-1-Web/Board47D7A2D0 Watches Lb1928D9D6", "Preview-1-Web/Dns94489CFC Contents ZoneA5DE4B68"]);
     assert!(team.named("Platform").contains(&"Preview-1-Api/ServiceD69D759B Property ClusterEB0386A7".to_owned()));
 }
