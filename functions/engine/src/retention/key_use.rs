@@ -1,9 +1,9 @@
-//! A KMS key is judged by what it encrypts. Its check lists the databases, volumes, snapshots and backups that report it. The key stays
-//! for each of them that this run does not delete.
+//! A KMS key is judged by what it encrypts. Its check lists the databases, volumes, snapshots and backups that report it. The key
+//! stays for each of them that this run does not delete.
 //!
 //! For example, a stack has a key, a database and an instance. The lists show the database, the instance's root volume, and a
-//! snapshot that someone has copied. The first two end with resources of the run, so the key would only wait for their deletes. But
-//! nothing deletes the snapshot, so the key is retained. It needs no mark, because every later run asks again.
+//! snapshot that someone has copied. The first two end with resources of the run, so the key would only wait for their deletes.
+//! But nothing deletes the snapshot, so the key is retained. It needs no mark, because every later run asks again.
 //!
 //! A listing is incomplete if it fails or is denied, stays throttled for five minutes, has more than 50 pages, or takes more than
 //! 20 seconds in each try. The key then stays. If the account cannot use a service at all, the key stays only if the stack, its
@@ -19,18 +19,20 @@ use crate::leftovers::List;
 use crate::record::key_use::KeyUse;
 use crate::{ResourceRecord, RunRecord};
 
-/// A result has room for so many positions. A key with more data stays until a later run finds that gone.
+/// Limits how many resources a key can wait for, because a task's result has room for only so many positions. A key with more
+/// data stays until a later run finds that data gone.
 const MOST_AWAITED: usize = 80;
 
-/// What a run knows in addition to the lists of AWS.
+/// Holds what a run knows in addition to the lists that AWS has returned.
 pub struct Knowledge<'a> {
     pub record: &'a RunRecord,
-    /// What other runs delete first. Only a dry run may assume that.
+    /// Other runs delete these resources first. Only a dry run may assume that.
     pub assumed: &'a [Recorded],
-    /// The stack's list of leftovers. It counts only if a service withholds an answer.
+    /// This is the stack's list of leftovers. It counts only if a service withholds an answer.
     pub list: &'a List,
 }
 
+/// Decides from the `data` that a key encrypts whether the key stays, or for which deletes of this run it has to wait.
 pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     let mut verdict = KeyUse::default();
     let mut lasting = BTreeSet::new();
@@ -74,7 +76,7 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     KeyUse { needs_aliases, ..verdict }
 }
 
-/// `None` unless the run is going to delete it. Its check can be in flight.
+/// Returns the type and the ID of a resource if the run is going to delete it. Its check can still be in flight.
 pub fn if_going(row: &ResourceRecord) -> Option<Recorded> {
     let ResourceRecord { resource_type, physical_id, .. } = row;
     row.is_open().then(|| Recorded {
@@ -84,12 +86,14 @@ pub fn if_going(row: &ResourceRecord) -> Option<Recorded> {
     })
 }
 
+/// Says whether the delete of `resource` also deletes the `found` data.
 fn ends_with(found: &Encrypted, resource: &Recorded) -> bool {
     found.deleted_with.iter().any(|identity| resource.is(identity))
 }
 
 impl Knowledge<'_> {
-    /// Data that a mark names needs no look here: its mark retains the key until its service has answered.
+    /// Says whether the stack's resources, orphans or leftovers name data of this AWS service. Data that a mark names needs no
+    /// look here: its mark retains the key until its service has answered.
     fn names_data_of(&self, service: &str) -> bool {
         let traces = &self.record.traces;
         let mut types: Vec<&String> = self.record.resources.values().map(|row| &row.resource_type).collect();

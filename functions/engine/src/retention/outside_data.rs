@@ -1,4 +1,4 @@
-//! Data outside a run that needs one of its keys, although no state will show that afterwards.
+//! Finds data outside a run that needs one of its keys, although no state will show that afterwards.
 //!
 //! For example, a trail of `Audit` writes with its own key into a bucket of `Archive`. The bucket names no key, and after the
 //! teardown of `Audit` no state names it either. So that teardown retains the key, and marks it for the bucket.
@@ -18,22 +18,23 @@ use crate::marks::key_of;
 use crate::retention::needs::own_keys;
 use crate::{Graph, Node};
 
-/// No stack can have this name.
+/// Stands for the stack of data whose owner Ebb has not found. No real stack can have this name.
 const UNKNOWN_STACK: &str = "(unknown stack)";
 
-/// The IDs and aliases of keys, by the name of a bucket.
+/// Maps the name of a bucket to the IDs and aliases of the keys with which something has written into it.
 pub type WrittenKeys = BTreeMap<String, BTreeSet<String>>;
 
+/// Describes a bucket or other data outside the run, and the keys that it needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct OutsideData {
-    /// These four say where a state or a list of leftovers has it, or has had it.
+    /// These four fields say which state or list of leftovers has the data, or has had it.
     prefix: String,
     stack: String,
     region: String,
     logical_id: String,
-    /// `None` for a bucket.
+    /// Names the type of the data, or is `None` for a bucket.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     resource_type: Option<String>,
     name: String,
@@ -41,7 +42,7 @@ pub struct OutsideData {
 }
 
 impl OutsideData {
-    /// `row` is in the state or the list `key`. `None` if its ID is unknown.
+    /// Describes the data `row`, which is in the state or the list of the stack `key`. Returns `None` if its ID is unknown.
     pub fn new(key: &StackKey, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
         let StackKey { prefix, stack, region } = key.clone();
         let resource_type = (row.resource_type != BUCKET).then(|| row.resource_type.clone());
@@ -49,12 +50,12 @@ impl OutsideData {
         Some(OutsideData { prefix, stack, region, logical_id, resource_type, name, keys })
     }
 
-    /// Data that has moved from the run's stack to another one. It needs the `keys` that it had before.
+    /// Describes data that has moved from the run's stack to another one. It needs the `keys` that it had before.
     pub fn moved(run: &Run, row: &Row, keys: BTreeSet<String>) -> Option<OutsideData> {
         OutsideData::new(&run.key().sibling(UNKNOWN_STACK), row, keys)
     }
 
-    /// The entry for the marks of its keys.
+    /// Returns the entry that the marks of its keys get for this data.
     pub(crate) fn holder(&self, run: &Run) -> Holder {
         let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
         let mut holder =
@@ -67,11 +68,12 @@ impl OutsideData {
     }
 }
 
-/// The names by which other stacks can know the keys of a run, each with the names that the run's graph has for them.
+/// Maps each name by which other stacks can know a key of the run to the names that the run's graph has for that key.
 pub struct KeyNames(BTreeMap<String, BTreeSet<String>>);
 
 impl KeyNames {
-    /// `listed` has the entries of a run for leftovers. They remember the aliases that the teardown has deleted.
+    /// Collects the IDs and aliases of the graph's keys. `listed` has the entries of a run for leftovers, which remember the
+    /// aliases that the teardown has deleted.
     pub fn new(graph: &Graph, listed: Option<&LeftoversOfRun>) -> KeyNames {
         let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for (key, name) in own_keys(graph) {
@@ -94,26 +96,27 @@ impl KeyNames {
     }
 }
 
-/// What Ebb knows about the present of a stack whose history it has read.
+/// Says what Ebb knows about the present of a stack whose history it has read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum StackToday {
     Deployed,
-    /// A teardown has begun to delete it.
+    /// A teardown has begun to delete the stack.
     TornDown,
-    /// One of its states is damaged or too large, and so may still record any data that the stack has had.
+    /// One of the stack's states is damaged or too large, and so may still record any data that the stack has had.
     Unreadable,
 }
 
-/// The keys that only the history of a stack shows, each with the data that needs it.
+/// Holds the keys that only the history of a stack shows, each with the data that needs it.
 #[derive(Default)]
 pub struct EarlierUses {
     pub data: Vec<OutsideData>,
-    /// For the buckets that the stack has never had.
+    /// The stack has written with these keys into buckets that it has never had itself.
     pub written_keys: WrittenKeys,
 }
 
 impl EarlierUses {
-    /// `states` are those of today, of the stack `key` and its nested stacks.
+    /// Finds the uses of keys in the `history` of the stack `key`. `states` are today's states of that stack and its nested
+    /// stacks.
     pub fn from_history(history: History, key: &StackKey, states: &BTreeMap<&str, &StateDoc>, today: StackToday) -> EarlierUses {
         let mut written_keys = history.written_keys();
         // A bucket that the stack itself has had is either among its data, or cdkd has deleted it.
@@ -161,7 +164,8 @@ pub struct BucketSearch {
 }
 
 impl BucketSearch {
-    /// Leaves out the buckets among the run's `nodes`. `None` if no other one is named.
+    /// Begins a search for the `written` buckets that are not among the run's `nodes`. Returns `None` if there are no such
+    /// buckets.
     pub fn outside(nodes: &[Node], written: &WrittenKeys, region: &str) -> Option<BucketSearch> {
         let mut wanted = written.clone();
         for name in nodes.iter().filter_map(|node| bucket_name(&node.row)) {
@@ -171,17 +175,19 @@ impl BucketSearch {
         (!wanted.is_empty()).then_some(BucketSearch { wanted, hashes, found: Vec::new() })
     }
 
-    /// `identities` are those in the summary of a state.
+    /// Says whether a state may record one of the wanted buckets. `identities` are those in the summary of that state.
     pub fn may_be_among(&self, identities: &[Hash]) -> bool {
         identities.iter().any(|hash| self.hashes.contains(hash))
     }
 
+    /// Notes the wanted buckets that the state of the stack `key` records, also as orphans.
     pub fn add_state(&mut self, key: &StackKey, state: &StateDoc) {
         for row in state.rows().chain(state.orphaned_data()) {
             self.add(key, &row);
         }
     }
 
+    /// Notes the wanted buckets that are among the leftovers of the stack `key`.
     pub fn add_list(&mut self, key: &StackKey, list: &List) {
         for entry in list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion) {
             let (stack, logical_id) = entry.origin();
@@ -189,8 +195,8 @@ impl BucketSearch {
         }
     }
 
-    /// A bucket that no stack has counts until AWS says that it does not exist. The run's own `dropped` buckets do not, because it
-    /// asks AWS about those itself.
+    /// Returns the buckets with their keys, including those that no stack has: such a bucket counts until AWS says that it does
+    /// not exist. The run's own `dropped` buckets do not count in that way, because the run asks AWS about those itself.
     pub fn finish(mut self, run: &Run, dropped: &BTreeSet<String>) -> Vec<OutsideData> {
         let names = BTreeSet::from_iter(self.wanted.keys().cloned());
         for name in names.difference(dropped) {
@@ -199,6 +205,7 @@ impl BucketSearch {
         self.found
     }
 
+    /// Notes that the stack `key` has `row`, if that is a wanted bucket. The first stack that has a bucket wins.
     fn add(&mut self, key: &StackKey, row: &Row) {
         if let Some(keys) = bucket_name(row).and_then(|name| self.wanted.remove(name)) {
             self.found.extend(OutsideData::new(key, row, keys));
@@ -206,7 +213,7 @@ impl BucketSearch {
     }
 }
 
-/// `None` if it is no bucket.
+/// Returns the name of the bucket that `row` records, or `None` if it is no bucket or has no usable name.
 pub fn bucket_name(row: &Row) -> Option<&str> {
     if row.resource_type == BUCKET { row.address().ok() } else { None }
 }

@@ -1,4 +1,4 @@
-//! Causes that show only when a delete has been tried, or when a write to the state bucket has been denied.
+//! Applies the causes that show only when a delete has been tried, or when a write to the state bucket has been denied.
 
 use ebb_model::{Caution, Code};
 
@@ -44,8 +44,8 @@ impl RunRecord {
         }
     }
 
-    /// For a retained key whose mark Ebb may not write. It stays in its state instead of becoming a leftover, so that a later
-    /// teardown writes the mark.
+    /// Blocks a retained key whose mark Ebb may not write. The key then stays in its state instead of becoming a leftover, so
+    /// that a later teardown writes the mark.
     pub fn block_unmarked(&mut self, id: &str, why: &str) {
         if self.resources.get(id).is_some_and(|row| row.status == Status::Retained) {
             self.reopen(id);

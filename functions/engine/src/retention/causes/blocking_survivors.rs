@@ -32,8 +32,8 @@ pub(crate) fn mark(graph: &Graph, links: &Links<'_>, resources: &mut BTreeMap<St
     }
 }
 
-/// Whether the request retains a resource of a type that can have blockers, which are things in AWS that prevent its delete. A
-/// person may have retained it to get past these. They then stay with it, so Ebb asks for them to list them as leftovers.
+/// Says whether the request retains a resource of a type that can have blockers, which are things in AWS that prevent its delete.
+/// A person may have retained it to get past these. They then stay with it, so Ebb asks for them to list them as leftovers.
 pub(crate) fn may_be_held(row: &ResourceRecord) -> bool {
     row.has_reason(Code::RetainedByRequest) && ebb_catalog::find(&row.resource_type).has_blockers
 }

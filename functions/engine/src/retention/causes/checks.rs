@@ -1,11 +1,11 @@
-//! Retains a resource for what its own check has found in AWS. The rest of the stack is still deleted. A check says so with one of
-//! three codes:
+//! Retains a resource for what its own check has found in AWS. The rest of the stack is still deleted. A check says so with one
+//! of three codes:
 //!
 //! - `StillNeeded`: something relies on it, so it must continue to work. For example, a preview has set the role with which
 //!   API Gateway writes logs, and the region has another API. The setting is retained, and so is its role.
-//! - `Retained`: there is a [doubt](super::doubts). For example, CloudFormation is still importing a bucket. The bucket is retained
-//!   with its key, and no one calls the handler that would empty it.
-//! - `TakenOver`: the same for a bucket that is [older than its stack](super::taken_over).
+//! - `Retained`: there is a [doubt](super::doubts). For example, CloudFormation is still importing a bucket. The bucket is
+//!   retained with its key, and no one calls the handler that would empty it.
+//! - `TakenOver`: a bucket is [older than its stack](super::taken_over). It is retained as for a doubt.
 
 use ebb_model::{Code, RequestOption};
 
@@ -13,7 +13,8 @@ use super::plan_state::PlanState;
 use crate::retention::needs::{Cause, HowItStays, Link, Survivor, walk};
 use crate::{ResourceRecord, Status};
 
-/// Returns whether it has retained anything. For leftovers, [`super::leftovers`] does the same with the answer of any check.
+/// Retains each resource whose check has answered with one of the three codes. Returns whether it has retained anything. For
+/// leftovers, [`super::leftovers`] does the same with the answer of any check.
 pub(super) fn apply(state: &mut PlanState<'_>) -> bool {
     if state.record.run.is_of_leftovers() {
         return false;
@@ -31,6 +32,7 @@ pub(super) fn apply(state: &mut PlanState<'_>) -> bool {
     has_retained
 }
 
+/// Retains `node`, what has to stay with it, and the custom resources whose handlers could empty it.
 fn retain(state: &mut PlanState<'_>, node: usize, code: Code, why: &str) {
     let offer = state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
     state.settle(node, Status::Retained, code, format!("retained, because {why}{offer}"));
@@ -46,6 +48,7 @@ fn retain(state: &mut PlanState<'_>, node: usize, code: Code, why: &str) {
     }
 }
 
+/// Says whether the resource still waits for its delete, and no other stack records it.
 fn is_waiting(state: &PlanState<'_>, node: usize) -> bool {
     state.row(node).is_some_and(|row| row.status == Status::Waiting && row.shared.is_none())
 }

@@ -13,10 +13,11 @@ use crate::marks::Spared;
 use crate::retention::needs::{Cause, HowItStays, Link, Links, Stay, Survivor, walk};
 use crate::{Node, RunRecord, Status};
 
-/// Resources (`stack/LogicalId`) that have to stay, each with the reason.
+/// Maps each resource (`stack/LogicalId`) that has to stay to the reason.
 pub type Reasons = BTreeMap<String, String>;
 
-/// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the run.
+/// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the
+/// run.
 pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons) {
     let Spared { released: despite_delete_retained, requested, chosen, .. } = marks;
     for node in nodes.iter_mut() {
@@ -66,6 +67,7 @@ fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Reasons) {
     }
 }
 
+/// Returns the custom resources whose handlers could empty a retained resource among the `chosen`, each with the reason.
 fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Reasons) -> Vec<(usize, String)> {
     let (links, mut handlers) = (Links::among(nodes, &run.region), Vec::new());
     for (container, node) in nodes.iter().enumerate() {
@@ -92,7 +94,8 @@ pub fn restore(nodes: &mut [Node], record: &RunRecord) {
     }
 }
 
-/// The nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them does.
+/// Returns the nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them
+/// does.
 pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
     if !run.options.delete_retained {
         return Vec::new();
@@ -106,8 +109,8 @@ pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
     (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
 }
 
-/// What stays with the resources that the request names, and which of the `released` nodes a retained resource needs, such as the
-/// role of `AWS::ApiGateway::Account`.
+/// Returns what stays with the resources that the request names, and which of the `released` nodes a retained resource needs,
+/// such as the role of `AWS::ApiGateway::Account`.
 fn staying(nodes: &[Node], run: &Run, released: &[usize], chosen: &Reasons) -> Vec<(usize, Retention)> {
     let (links, all) = (Links::among(nodes, &run.region), || 0..nodes.len());
     let named: Vec<&Node> = nodes.iter().filter(|node| node.fate.is_retained_by_request()).collect();

@@ -1,5 +1,5 @@
-//! Data about which Ebb has a doubt is retained as if it had `Retain`, and the rest of the stack is deleted. A warning would not do,
-//! because a sweep or a pipeline reads none.
+//! Data about which Ebb has a doubt is retained as if it had `Retain`, and the rest of the stack is deleted. A warning would not
+//! do, because a sweep or a pipeline reads none.
 //!
 //! For example, only the policy of a bucket gives a role of `Platform` access to it. The bucket is retained and its policy is
 //! deleted, so the reader notices. A later run with `deleteRetained` deletes the bucket, so that role holds nothing for ever.
@@ -17,7 +17,7 @@ use crate::neighbours::shared_with_accounts;
 use crate::retention::needs::{outside_key_holders, own_keys};
 use crate::{Fate, Graph, Node, RunRecord, Status};
 
-/// The first schema in which cdkd records a `DeletionPolicy`.
+/// From this version of its schema on, cdkd records a `DeletionPolicy` in a state.
 const WITH_POLICIES: u64 = 5;
 
 /// Retains the `doubtful` resources, unless the request confirms them.
@@ -62,7 +62,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
     }
 }
 
-/// The data that the stack's own policies let others read. `admitted` has those with a reader in another stack.
+/// Returns the data that the stack's own policies let others read. `admitted` has the data with a reader in another stack.
 pub(super) fn with_outside_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
     let mut doubtful = shared_with_accounts(nodes, run);
     if run.is_of_leftovers() {
@@ -82,14 +82,15 @@ pub(super) fn with_outside_readers(run: &Run, nodes: &[Node], admitted: &BTreeMa
     doubtful
 }
 
+/// Says whether the check of a leftover of this type asks AWS if it is still shared with another account.
 fn is_asked_for_shares(resource_type: &str) -> bool {
     ["AWS::DynamoDB::", "AWS::KMS::", "AWS::S3::", "AWS::SecretsManager::"]
         .iter()
         .any(|service| resource_type.starts_with(service))
 }
 
-/// The data of one stack whose template may say `Retain`, although its record has no policy. S3 got the `state` at `written_at`, and
-/// `runs` are those of the stack's present life.
+/// Returns the data of one stack whose template may say `Retain`, although its record has no policy. S3 got the `state` at
+/// `written_at`, and `runs` are those of the stack's present life.
 pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at: Millis, runs: &[PastRun]) -> Reasons {
     let own = Vec::from_iter(nodes.iter().filter(|node| node.stack == stack && node.row.remnant.is_none()));
     let is_old = state.version.is_none_or(|version| version < WITH_POLICIES);
@@ -119,13 +120,13 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
     doubtful
 }
 
-/// All data of the run, if Ebb has not read every stack that could need it. `why` is for people.
+/// Returns all data of the run as doubtful, for a run that has not read every stack that could need it. `why` is for people.
 pub fn all_data(nodes: &[Node], why: &str) -> Reasons {
     nodes.iter().filter(|node| is_store(&node.row.resource_type)).map(|node| (node.id.clone(), why.to_owned())).collect()
 }
 
-/// The leftover keys that the history of another stack shows for data, if a mark lacks some of that. The run writes the marks,
-/// so that the next one asks AWS about the data.
+/// Returns the leftover keys that the history of another stack shows for data, if a mark lacks some of that data. The run writes
+/// the marks, so that the next one asks AWS about the data.
 pub fn keys_with_earlier_users(record: &RunRecord, graph: &Graph) -> Reasons {
     let holders = outside_key_holders(record);
     let mut doubtful = Reasons::new();
@@ -137,7 +138,7 @@ pub fn keys_with_earlier_users(record: &RunRecord, graph: &Graph) -> Reasons {
     doubtful
 }
 
-/// The keys of the run, if Ebb has not read all of the stack's history. `gap` says why, for people.
+/// Returns all keys of the run as doubtful, for a run that has not read all of the stack's history. `gap` says why, for people.
 pub fn keys_without_history(nodes: &[Node], gap: &str) -> Reasons {
     let why = format!("{}, so it may encrypt data that an earlier deployment has left", text::brief(gap, 200));
     let keys = nodes.iter().filter(|node| ebb_catalog::is_kms_key(&node.row.resource_type));

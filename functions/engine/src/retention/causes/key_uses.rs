@@ -1,4 +1,5 @@
-//! Applies what the checks of [keys](crate::retention::key_use) have found. All checks come before the first delete, so a plan shows it.
+//! Applies what the checks of [keys](crate::retention::key_use) have found. All checks come before the first delete, so a plan
+//! shows which keys stay.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +26,8 @@ pub fn order_keys(record: &mut RunRecord, results: &[TaskResult]) {
     }
 }
 
-/// Records the answers of the wave `asked`. Returns whether it has retained a key.
+/// Records what the checks of the wave `asked` have found, and retains the keys that still encrypt data, with the aliases that
+/// they need. Returns whether it has retained a key or an alias.
 pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
     for result in results.iter().filter(|result| result.step == asked) {
         if let Some((found, key)) = result.key_use.as_deref().zip(position(state, &result.id)) {
@@ -85,7 +87,8 @@ fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
     None
 }
 
-/// FSx can take a final backup of an ONTAP volume, with the key of its file system. A later run sees whether there is one.
+/// Returns why the key of the FSx file system `data` must stay, if the run has an ONTAP volume. FSx can take a final backup of
+/// such a volume, with the key of its file system. A later run sees whether there is one.
 /// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteVolumeOntapConfiguration.html>
 fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<String> {
     if data.row.resource_type != "AWS::FSx::FileSystem" {
@@ -96,6 +99,7 @@ fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<Stri
     Some(format!("may encrypt a final backup of {}", volume.id))
 }
 
+/// Retains `key` if its check has `found` a reason, unless the request confirms the key. Returns whether it has retained it.
 fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     let Some(why) = &found.why else { return false };
     let id = state.id(key);
@@ -124,7 +128,8 @@ fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
     true
 }
 
-/// The aliases that have to stay if `key` does. A run that has not asked about the key goes by what an earlier one has noted.
+/// Returns the aliases that have to stay if `key` does. A run that has not asked about the key goes by what an earlier one has
+/// noted.
 pub(crate) fn needed_aliases(state: &PlanState<'_>, key: usize) -> Vec<usize> {
     let traces = &state.record.traces;
     let are_needed = match traces.key_uses.get(state.id(key)) {

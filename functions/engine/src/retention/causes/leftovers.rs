@@ -16,10 +16,10 @@ use crate::record::critical_path::CriticalPath;
 use crate::retention::needs::{Cause, Link, Survivor, follows, steps, why_copy_stays};
 use crate::{ResourceRecord, RunRecord, Status, TaskResult};
 
-/// S3 dates an object in whole seconds.
+/// The time of a state can be this much too early, because S3 dates an object in whole seconds.
 const S3_ROUNDING: Millis = 1_000;
 
-/// Retains what the states of the bucket record or need. A delete that has begun does not change.
+/// Retains the leftovers that the states of the bucket record or need. A delete that has begun does not change.
 pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &NeighbourVerdict) {
     note_users(record, verdict);
     for (id, need) in &verdict.needed {
@@ -46,6 +46,7 @@ pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &NeighbourVerdi
     }
 }
 
+/// Notes in the run record which stacks use each leftover.
 fn note_users(record: &mut RunRecord, verdict: &NeighbourVerdict) {
     let (Some(users), listed) = (&verdict.users, &mut record.traces.listed) else { return };
     for (id, entry) in &listed.entries {
@@ -90,6 +91,8 @@ fn retain_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool
     }
 }
 
+/// Decides which leftovers stay: those that a check refuses, those that these or others need, and those for which the run has no
+/// room. It does nothing in a teardown.
 pub(crate) fn settle(state: &mut PlanState<'_>) {
     if state.record.run.is_of_leftovers() {
         settle_guarded(state);
@@ -98,6 +101,7 @@ pub(crate) fn settle(state: &mut PlanState<'_>) {
     }
 }
 
+/// Retains each leftover that its check has refused, and fails each one whose check has failed.
 pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
     for node in 0..state.graph.nodes().len() {
         let Some((code, why)) = state.row(node).and_then(ResourceRecord::guard) else { continue };
@@ -113,6 +117,7 @@ pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
     }
 }
 
+/// Returns the entry that the list of leftovers has for `node`.
 fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
     state.record.traces.listed.entries.get(state.id(node))
 }
@@ -213,7 +218,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
     }
 }
 
-/// What stays directly with a survivor, each with the cause that it gets from it.
+/// Returns the leftovers that stay directly with a survivor, each with the cause that it gets from the survivor.
 pub(crate) fn staying_with(
     state: &PlanState<'_>,
     survivor: Survivor,
@@ -251,6 +256,7 @@ pub(crate) fn staying_with(
     staying
 }
 
+/// Retains each leftover that a staying leftover, snapshot or backup needs, directly or through others.
 pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
     let all = 0..state.graph.nodes().len();
     let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
@@ -273,7 +279,8 @@ pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
     }
 }
 
-/// What stays for a leftover that Ebb has failed to delete is blocked, so that the run does not look complete.
+/// Retains `node` because the leftover `with` or its copy needs it. If Ebb has failed to delete `with`, then `node` is blocked
+/// instead, so that the run does not look complete.
 fn retain(state: &mut PlanState<'_>, node: usize, with: usize) {
     let name =
         entry(state, with).map_or(state.id(with), |entry| if entry.is_begun_create() { &entry.id } else { &entry.physical_id });
@@ -309,7 +316,7 @@ fn defer_the_rest(state: &mut PlanState<'_>) {
     state.record.traces.listed.most = None;
 }
 
-/// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can refuse more.
+/// Returns the leftovers that the run with this first record would delete, as far as the bucket tells. AWS can refuse more.
 pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
     let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
     let mut state = PlanState::new(&mut record, &mut resources, graph, &critical_path);

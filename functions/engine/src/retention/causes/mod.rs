@@ -56,24 +56,24 @@ use crate::neighbours::{Need, Needable, NeighbourVerdict};
 use crate::record::critical_path::CriticalPath;
 use crate::{Graph, RunRecord, TaskResult};
 
-/// What the state bucket says about the resources of a run, apart from their own records.
+/// Holds what the state bucket says about the resources of a run, apart from their own records.
 pub struct Causes<'a> {
-    /// For a run with `onlyLeftovers`.
+    /// Says which leftovers a run with `onlyLeftovers` may delete. Any other run has `None`.
     pub choice: Option<ChosenLeftovers>,
     pub neighbours: &'a NeighbourVerdict,
     pub marked: &'a [MarkedNeed],
-    /// The doubts that only the stack's own history raises.
+    /// Only the stack's own history raises these doubts.
     pub doubtful: Reasons,
     pub bucket_key: BucketKey,
 }
 
-/// The default key of the state bucket.
+/// Says what Ebb knows about the default key of the state bucket.
 pub enum BucketKey {
     /// The bucket has no key of its own, or the run deletes no key.
     None,
-    /// An ARN, an ID or an alias.
+    /// The key has this ARN, ID or alias.
     Is(String),
-    /// Ebb's role may not ask.
+    /// Ebb's role may not ask for the key.
     Denied,
 }
 
@@ -107,7 +107,8 @@ impl<'a> Causes<'a> {
     }
 }
 
-/// Without that key, cdkd and Ebb could write nothing into the state bucket, and read nothing that was written with it.
+/// Retains the default key of the state bucket, or every unconfirmed key if Ebb may not ask which one that is. Without that key,
+/// cdkd and Ebb could write nothing into the state bucket, and read nothing that was written with it.
 fn retain_bucket_key(record: &mut RunRecord, graph: &Graph, key: &BucketKey) {
     let run = &record.run;
     let what = format!("the default key of the state bucket {}", text::display(&run.bucket));

@@ -1,5 +1,5 @@
-//! Resources that another stack needs, although it does not record them. [`crate::neighbours`] finds them. Nothing of this
-//! is written into the state: the next run asks the neighbours again.
+//! Retains the resources that another stack needs, although it does not record them. [`crate::neighbours`] finds them. Nothing of
+//! this is written into the state: the next run asks the neighbours again.
 //!
 //! For example, a function of another stack uses the table `Orders`. The table is retained, and so are its key and its auto
 //! scaling, because it must continue to work.
@@ -14,11 +14,12 @@ use crate::neighbours::{Need, NeighbourVerdict};
 use crate::retention::needs::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
 use crate::{Graph, RunRecord};
 
-/// How many of these resources get a warning. The report has all of them.
+/// At most this many resources get a warning that they stay for another stack. The report has all of them.
 const WARNED: usize = 12;
 
 impl NeighbourVerdict {
-    /// Of several needs for one resource, the first wins. The neighbours' own uses come first.
+    /// Notes that something outside the run needs the resource `id`. Of several needs for one resource, the first wins. The
+    /// neighbours' own uses come first.
     pub fn add_need(&mut self, id: &str, need: Need) {
         self.needed.entry(id.to_owned()).or_insert(need);
     }

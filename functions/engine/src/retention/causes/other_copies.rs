@@ -1,5 +1,5 @@
-//! Retains the keys of data that the run deletes or finds gone, if its check has found snapshots or backups of that data. All checks
-//! come before the first delete, so a plan shows these keys as retained.
+//! Retains the keys of data that the run deletes or finds gone, if its check has found snapshots or backups of that data. All
+//! checks come before the first delete, so a plan shows these keys as retained.
 
 use ebb_model::{Caution, Code, RequestOption};
 
@@ -10,7 +10,8 @@ use crate::marks::key_name;
 use crate::retention::needs::keys_of_copies;
 use crate::{Node, Status, TaskResult};
 
-/// Records the answers of the wave `asked`. Returns whether it has retained a key.
+/// Records which snapshots and backups the checks of the wave `asked` have found, and retains their keys. Returns whether it has
+/// retained a key.
 pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
     let answers = results.iter().filter(|result| result.step == asked);
     state.record.traces.other_copies.extend(answers.filter_map(|result| Some((result.id.clone(), result.other_copies?))));
@@ -25,6 +26,7 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     has_retained
 }
 
+/// Retains the keys that the copies of `data` need, unless the request confirms them. Returns whether it has retained one.
 fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool {
     let mut has_retained = false;
     let (graph, keys) = (state.graph, keys_of_copies(state.record, &state.links, data));

@@ -1,4 +1,4 @@
-//! The data of a plan: the run record, with its resources by node, which is faster than by id.
+//! Holds the data of a plan: the run record, with its resources by node, which is faster than by id.
 
 use std::collections::BTreeMap;
 
@@ -9,21 +9,23 @@ use crate::record::critical_path::CriticalPath;
 use crate::retention::needs::Links;
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
+/// Holds the run record and the graph while the planner changes the statuses of resources.
 pub(crate) struct PlanState<'a> {
-    /// The record. Its resources are in `rows`.
+    /// This is the run record without its resources, which are in `rows`.
     pub(crate) record: &'a mut RunRecord,
     pub(crate) graph: &'a Graph,
     pub(crate) links: Links<'a>,
     pub(crate) critical_path: &'a CriticalPath,
-    /// Whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not, either.
+    /// Says whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not,
+    /// either.
     pub(crate) has_deleted: bool,
-    /// When the last of these was deleted.
+    /// Says when the last deleted resource ended, or is 0 if there is none.
     pub(crate) last_deleted_at: ebb_model::Millis,
     rows: Vec<Option<&'a mut ResourceRecord>>,
 }
 
 impl<'a> PlanState<'a> {
-    /// `resources` have been taken out of `record`.
+    /// Indexes the `resources` by node. The caller has taken them out of `record`.
     pub(crate) fn new(
         record: &'a mut RunRecord,
         resources: &'a mut BTreeMap<String, ResourceRecord>,
@@ -37,12 +39,12 @@ impl<'a> PlanState<'a> {
         PlanState { record, graph, links, critical_path, has_deleted, last_deleted_at, rows: graph.by_node(resources) }
     }
 
-    /// `stack/LogicalId` of a node.
+    /// Returns the `stack/LogicalId` of a node.
     pub(crate) fn id(&self, node: usize) -> &'a str {
         &self.graph.nodes()[node].id
     }
 
-    /// The record of a node. `None` if the resource does not belong to this run.
+    /// Returns the record of a node, or `None` if the resource does not belong to this run.
     pub(crate) fn row(&self, node: usize) -> Option<&ResourceRecord> {
         self.rows[node].as_deref()
     }
@@ -83,7 +85,7 @@ impl<'a> PlanState<'a> {
         self.record.stop_if_illegal(id, changed);
     }
 
-    /// The last resource whose end the delete of `node` had to wait for.
+    /// Returns the last resource whose end the delete of `node` had to wait for.
     pub(crate) fn last_before(&self, node: usize) -> Option<usize> {
         // A nested stack has no delete, but it waited for its resources.
         let was_worked_on = |row: &ResourceRecord| row.started_at > 0 || row.waited_for.is_some();
@@ -91,6 +93,7 @@ impl<'a> PlanState<'a> {
         self.graph.earlier(node).filter_map(ended).max().map(|(_, by)| by)
     }
 
+    /// Notes in the record of `node` which resource it has waited for, or stays for.
     pub(crate) fn waited_for(&mut self, node: usize, by: Option<usize>) {
         let by = by.map(|by| self.id(by).to_owned());
         if let Some(row) = self.row_mut(node) {
@@ -98,6 +101,7 @@ impl<'a> PlanState<'a> {
         }
     }
 
+    /// Gives a resource its final status, with the reason and the message. An illegal change stops the run.
     pub(crate) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
         let Some(row) = self.rows[node].as_deref_mut() else { return };
         let changed = row.settle(to, reason.into(), message.as_ref(), self.record.at);

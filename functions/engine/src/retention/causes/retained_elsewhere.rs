@@ -1,8 +1,9 @@
 //! One stack's `Retain` outlasts another stack's `Delete`. Such data is deleted only with `deleteRetained`, if the parameter
 //! `AllowDeleteRetained` names both stacks. A later life of the same stack decides for itself.
 //!
-//! For example, `Staging` has retained the bucket `uploads`. A preview has the same fixed name, so cdkd takes the bucket over, with
-//! the policy `Delete` and a handler that empties it. The preview's teardown retains the bucket, and does not call the handler.
+//! For example, `Staging` has retained the bucket `uploads`. A preview has the same fixed name, so cdkd takes the bucket over,
+//! with the policy `Delete` and a handler that empties it. The preview's teardown retains the bucket, and does not call the
+//! handler.
 
 use std::sync::Arc;
 
@@ -23,12 +24,12 @@ use crate::{Fate, Graph, Guardrails, Node, RunRecord};
 pub struct Retainers<'a> {
     pub run: &'a Run,
     pub guardrails: &'a Guardrails,
-    /// The lists of leftovers under all prefixes.
+    /// These are the lists of leftovers under all prefixes.
     pub lists: &'a [(StackKey, Arc<List>)],
 }
 
 impl Retainers<'_> {
-    /// The other stacks that have retained `data`, whose marks have these entries.
+    /// Returns the other stacks that have retained `data`, according to their lists and to `marked`, the entries of its marks.
     fn stacks(self, data: &Known<'_>, marked: &[Holder]) -> Vec<StackKey> {
         let mut stacks: Vec<StackKey> = marked.iter().filter_map(|holder| holder.retainer_of(data)).collect();
         for (key, list) in self.lists {
@@ -46,7 +47,7 @@ impl Retainers<'_> {
         !self.stacks(data, marked).is_empty()
     }
 
-    /// Why the run may not delete `data`. `None` if it may.
+    /// Returns why the run may not delete `data`, or `None` if it may.
     pub fn why_it_stays(self, data: &Known<'_>, marked: &[Holder]) -> Option<String> {
         let stacks = self.stacks(data, marked);
         for key in &stacks {
@@ -65,6 +66,7 @@ impl Retainers<'_> {
     }
 }
 
+/// Returns the key of the top-level stack in which `key` is nested, or `key` itself if it is not nested.
 fn outermost(key: &StackKey) -> StackKey {
     key.sibling(root_of(&key.stack))
 }
@@ -89,7 +91,7 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &Reasons) {
     whole::retain(record, graph, found, "another stack has retained");
 }
 
-/// The entries for the marks of the retained leftovers that leave their list because another stack has adopted them.
+/// Returns the entries for the marks of the retained leftovers that leave their list because another stack has adopted them.
 pub fn holders_for_adopted<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
     let run = &record.run;
     let listed = &record.traces.listed;

@@ -1,4 +1,5 @@
-//! Resources that another stack records, too. Ebb does not delete them, and calls nothing that empties or configures them.
+//! Handles resources that another stack records, too. Ebb does not delete them, and calls nothing that empties or configures
+//! them.
 //!
 //! They come last. First, this stack's state records that the stack gives the resource up. Then Ebb reads the neighbours again:
 //! if one still records the resource, this state removes its record; if none does, Ebb deletes the resource. If two teardowns run
@@ -59,11 +60,13 @@ pub(crate) fn foresee(state: &mut PlanState<'_>) {
     }
 }
 
-/// Whether a neighbour records the resource, as far as is known.
+/// Says whether a neighbour records the resource, as far as is known.
 pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
     state.row(node).is_some_and(|resource| resource.shared.is_some())
 }
 
+/// Notes which `neighbour` records the resource, if any, and settles the resource if that is already possible. A resource whose
+/// delete has begun does not change.
 fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>) {
     let dry_run = state.record.run.dry_run;
     let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.preflight;
@@ -129,6 +132,7 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     }
 }
 
+/// Returns the resources that stay with the shared resource `node` in the way that `effect` says.
 fn staying(state: &PlanState<'_>, node: usize, effect: HowItStays) -> Vec<usize> {
     let stays = walk(&state.links, &[Survivor { node, cause: Cause::Shared }], effect, |_| true);
     stays.into_iter().map(|stay| stay.node).collect()

@@ -1,8 +1,8 @@
 //! A bucket with an object that is older than its stack was there before, and cdkd has only taken it over. It becomes an orphan,
 //! which only a confirmation deletes.
 //!
-//! For example, someone made the bucket `uploads` last year, and today a preview's template gets the same name. cdkd before 0.293.24
-//! reports that it has created the bucket, and records the policy `Delete`.
+//! For example, someone made the bucket `uploads` last year, and today a preview's template gets the same name. cdkd before
+//! 0.293.24 reports that it has created the bucket, and records the policy `Delete`.
 
 use std::collections::BTreeMap;
 
@@ -13,19 +13,21 @@ use ebb_model::{Millis, Row};
 use super::disposition::Reasons;
 use crate::{Node, RunRecord};
 
-/// The buckets (`stack/LogicalId`) that cdkd may have taken over.
+/// Holds the buckets (`stack/LogicalId`) that cdkd may have taken over.
 #[derive(Default)]
 pub struct Suspects {
-    /// Their checks look for an object from before this time, which is that of the stack's first deployment.
+    /// Gives each bucket the time of the stack's first deployment. The bucket's check looks for an object from before that time.
     own_since: BTreeMap<String, Millis>,
-    /// Those for which Ebb cannot find out that time.
+    /// Ebb cannot find out that time for these buckets.
     pub doubtful: Reasons,
 }
 
 impl Suspects {
-    /// `runs` are the oldest first, and the oldest events of any life are from `first_run_at`.
+    /// Finds the `buckets` that cdkd's events report as created, and since when they can be the stack's own. `runs` are the
+    /// oldest first, and the oldest events of any life are from `first_run_at`.
     ///
-    /// Without the event of the create, the stack may be older than all its events, or a person has imported the bucket on purpose.
+    /// A bucket without the event of its create is no suspect: the stack may be older than all its events, or a person has
+    /// imported the bucket on purpose.
     pub fn among(buckets: &[&Node], runs: &[PastRun], first_run_at: Option<Millis>) -> Suspects {
         let mut suspects = Suspects::default();
         let Some(first) = runs.first() else { return suspects };
@@ -39,12 +41,13 @@ impl Suspects {
         suspects
     }
 
+    /// Raises a doubt about each of the `buckets`, for a run that may not read cdkd's deployment events.
     pub fn without_events(buckets: &[&Node]) -> Suspects {
         let why = "Ebb may not read cdkd's deployment events, which show whether cdkd has only taken it over";
         Suspects { doubtful: buckets.iter().map(|node| (node.id.clone(), why.to_owned())).collect(), ..Suspects::default() }
     }
 
-    /// Tells their checks what to look for.
+    /// Writes each bucket's time into the run record, so that its check looks for an older object.
     pub fn note(&self, record: &mut RunRecord) {
         for (id, own_since) in &self.own_since {
             if let Some(row) = record.resources.get_mut(id) {
@@ -54,7 +57,8 @@ impl Suspects {
     }
 }
 
-/// Whether it is a bucket whose template names it. A name that cdkd has generated contains that of the stack, so no one else has it.
+/// Says whether `row` is a bucket whose template names it. A name that cdkd has generated contains that of the stack, so no one
+/// else has it.
 pub fn has_chosen_name(row: &Row) -> bool {
     row.resource_type == BUCKET && row.address().is_ok_and(|name| sets_name(row, name))
 }

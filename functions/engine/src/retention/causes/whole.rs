@@ -10,8 +10,9 @@ use crate::leftovers::LOG_GROUP;
 use crate::retention::needs::{Ending, Link, Links, retain_with_survivors};
 use crate::{Graph, Node, RunRecord};
 
-/// The `found` resources count as retained by a `DeletionPolicy`, so as leftovers they need `deleteRetained`. `clause` ends the
-/// reason of a handler: "its handler could empty Shop/Uploads, which …".
+/// Retains the `found` resources, what they need, and the custom resources whose handlers could empty them. They count as
+/// retained by a `DeletionPolicy`, so as leftovers they need `deleteRetained`. `clause` ends the reason of a handler: "its
+/// handler could empty Shop/Uploads, which …".
 pub(super) fn retain(record: &mut RunRecord, graph: &Graph, found: &Reasons, clause: &str) {
     if found.is_empty() {
         return;

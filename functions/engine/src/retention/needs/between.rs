@@ -16,30 +16,31 @@ use super::Links;
 use crate::Node;
 use crate::neighbours::How;
 
-/// What is known of the other stack.
+/// Holds what is known of the other stack, which names a resource of the stack that is torn down.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Other {
     pub(crate) relation: Relation,
-    /// Its own teardown would retain the resource that has the name.
+    /// Says whether the other stack's own teardown would retain the resource that has the name.
     pub(crate) retains_user: bool,
 }
 
+/// Says how the other stack is related to the stack that is torn down.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Relation {
     #[default]
     None,
-    /// The request names it in `goesWith`.
+    /// The request names the other stack in `goesWith`.
     GoesToo,
-    /// It cannot be torn down first: the stack imports from it, or is nested with it and torn down alone.
+    /// The other stack cannot be torn down first: the run's stack imports from it, or is nested with it and torn down alone.
     GoesLater,
-    /// It is nested in the stack, and stays.
+    /// The other stack is nested in the run's stack, and stays.
     Inside,
 }
 
-/// What is known of the resource that it names.
+/// Holds what is known of the resource that the other stack names.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct NamedResource {
-    /// It is a key, a data store or a part of one. A hosted zone and an event bus count, too.
+    /// Says whether the resource is a key, a data store or a part of one. A hosted zone and an event bus count, too.
     pub(crate) is_store: bool,
     pub(crate) is_exported: bool,
     pub(crate) is_retained: bool,
@@ -47,17 +48,18 @@ pub(crate) struct NamedResource {
     pub(crate) is_confirmed: bool,
 }
 
+/// Says what a teardown does about a resource that another stack names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Consequence {
     Delete,
     Warn,
-    /// It is retained with what stays with it, and the rest of the stack is deleted.
+    /// The resource is retained with what stays with it, and the rest of the stack is deleted.
     Retain,
-    /// It stays in the state until the other stack is gone.
+    /// The resource stays in the state until the other stack is gone.
     Hold,
     /// The handler of the bucket's notifications is not called.
     OwnEntriesOnly,
-    /// `ActiveImports`, which `confirmResources` does not override.
+    /// The teardown is refused with `ActiveImports`, which `confirmResources` does not override.
     RefuseExported,
     Refuse,
 }
@@ -75,6 +77,7 @@ impl NamedResource {
     }
 }
 
+/// Decides what the teardown does about the resource `named`, which the `other` stack names in the way that `how` says.
 pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) -> Consequence {
     let goes_too = other.relation == Relation::GoesToo;
     match how {
@@ -95,6 +98,7 @@ pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) ->
     }
 }
 
+/// Decides what the teardown does about a resource that a staying stack really needs, and does not only watch or have access to.
 fn needed(how: How, named: NamedResource, relation: Relation) -> Consequence {
     match relation {
         _ if named.is_in_retain_resources => Consequence::Retain,

@@ -1,7 +1,9 @@
-//! Which DNS records stay with a retained zone. One that leads to another resource does not, because anyone can take over the name
-//! to which it still points: <https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/protection-from-dangling-dns.html>
+//! Decides which DNS records stay with a retained zone. One that leads to another resource does not, because anyone can take over
+//! the name to which it still points:
+//! <https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/protection-from-dangling-dns.html>
 //!
-//! For example, a `RecordSetGroup` has the MX record of a saved zone, and an alias of a load balancer. Ebb deletes only the alias.
+//! For example, a `RecordSetGroup` has the MX record of a saved zone, and an alias of a load balancer. Ebb deletes only the
+//! alias.
 
 use ebb_model::cdkd::state::record_set_group::GROUP;
 use ebb_model::{Code, Row};
@@ -14,7 +16,7 @@ use crate::{Node, ResourceRecord, RunRecord};
 const ZONE: &str = "AWS::Route53::HostedZone";
 
 impl Links<'_> {
-    /// Whether the record at `node` leads out of its `zone`, or one of the records of that group does.
+    /// Says whether the DNS record at `node` leads out of its `zone`. For a group, one such record is enough.
     pub(super) fn has_record_to_elsewhere(&self, node: usize, zone: usize) -> bool {
         let row = self.row(node);
         if row.resource_type != GROUP {
@@ -23,7 +25,8 @@ impl Links<'_> {
         row.records_of_group().iter().any(|record| self.leads_out(record, node, zone))
     }
 
-    /// `record` is the one at `node`, or a member of that group.
+    /// Says whether a DNS record points to a resource other than its `zone`. `record` is the one at `node`, or a member of that
+    /// group.
     fn leads_out(&self, record: &Row, node: usize, zone: usize) -> bool {
         let mut named = self.identifiers().named_by(record, self.region(), None);
         named.retain(|at| at.sense == Sense::Needs && at.property != "Name");
@@ -43,7 +46,8 @@ impl Links<'_> {
     }
 }
 
-/// For a group that the run deletes: the positions of its records that stay with their zone. `rows` are those of the nodes.
+/// Returns the positions of the records that stay with their zone, in a `RecordSetGroup` that the run deletes. `rows` has the
+/// run's record of each node.
 pub(crate) fn staying_records(
     record: &RunRecord,
     links: &Links<'_>,

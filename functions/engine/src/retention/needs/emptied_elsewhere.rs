@@ -1,7 +1,7 @@
 //! Finds what the handlers of a stack could empty outside of it. No state may record such a resource, so only its name is known.
 //!
-//! For example, the function of a custom resource has `BUCKET_NAME=files`, and someone has dismissed that bucket among the leftovers
-//! of another stack. The name leads to the bucket's mark, and Ebb does not call the handler.
+//! For example, the function of a custom resource has `BUCKET_NAME=files`, and someone has dismissed that bucket among the
+//! leftovers of another stack. The name leads to the bucket's mark, and Ebb does not call the handler.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use super::Links;
 use crate::Node;
 use crate::references::{IdentifierIndex, Sense, names_in};
 
-/// The stores that a handler can empty with nothing but their names.
+/// A handler can empty stores of these types with nothing but their names.
 const STORES: [&str; 3] = ["AWS::DynamoDB::Table", "AWS::ECR::Repository", "AWS::S3::Bucket"];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,15 +23,16 @@ struct Store<'a> {
     name: &'a str,
 }
 
-/// A store that may exist, and that the run does not record.
+/// Describes a store that may exist, and that the run does not record.
 #[derive(Debug)]
 pub struct EmptiedElsewhere<'a> {
     pub store: Node,
-    /// The custom resources whose handlers could empty it.
+    /// The handlers of these custom resources could empty the store.
     pub handlers: Vec<&'a Node>,
 }
 
-/// As inside a stack, CDK's own handlers count only for their bucket or repository, and any other one for all that it reaches.
+/// Returns the stores outside the run that the handlers among `nodes` could empty. As inside a stack, CDK's own handlers count
+/// only for their bucket or repository, and any other one for all that it reaches.
 pub fn emptied_elsewhere<'a>(nodes: &'a [Node], region: &str) -> Vec<EmptiedElsewhere<'a>> {
     let links = Links::among(nodes, region);
     let mut named: BTreeMap<usize, Vec<Store<'a>>> = BTreeMap::new();
@@ -52,15 +53,17 @@ pub fn emptied_elsewhere<'a>(nodes: &'a [Node], region: &str) -> Vec<EmptiedElse
     elsewhere.map(|(store, handlers)| EmptiedElsewhere { store: Node::new("", store.row()), handlers }).collect()
 }
 
+/// Says whether the resource is one of CDK's own helpers, whose handlers Ebb knows.
 pub(super) fn is_of_cdk(row: &Row) -> bool {
     helpers::find(&row.resource_type).is_some()
 }
 
-/// The bucket, repository or log group whose data the delete of this helper of CDK removes.
+/// Returns the bucket, repository or log group whose data the delete of `row` removes, if `row` is a helper of CDK.
 pub fn emptied_by_helper(row: &Row) -> Option<Row> {
     if is_of_cdk(row) { emptied_by_cdk(row).map(|store| store.row()) } else { None }
 }
 
+/// Returns the store that the delete of `row` empties or removes, according to its type and its properties.
 fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {
     if let Some(name) = deleted_with(row) {
         return Some(Store { resource_type: LOG_GROUP, name });
@@ -69,7 +72,7 @@ fn emptied_by_cdk(row: &Row) -> Option<Store<'_>> {
     Some(Store { resource_type: target.resource_type, name: row.properties.get(target.property)?.as_str()? })
 }
 
-/// The stores that `row` would refer to if they existed.
+/// Returns the stores that `row` would refer to if they existed.
 fn named_by<'a>(row: &'a Row, own: &IdentifierIndex, region: &str) -> Vec<Store<'a>> {
     let can_be_name = |name: &&str| name.chars().all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c));
     let names = names_in(row).into_iter().filter(can_be_name);

@@ -1,7 +1,7 @@
 //! Finds what the handler of a custom resource works with, so that it stays until the handler has answered.
 //!
-//! For example, a custom resource names its function and a database cluster. Both have to continue working, as for a neighbour, so
-//! the cluster's instances wait. So does the rule that lets the function's security group into that of the database.
+//! For example, a custom resource names its function and a database cluster. Both have to continue working, as for a neighbour,
+//! so the cluster's instances wait. So does the rule that lets the function's security group into that of the database.
 //!
 //! These wait: the handler's functions with the policies on their roles, what they and the custom resource name or need, and the
 //! rules that name a security group of any of these. In a VPC, the stack's routes, gateways and endpoints wait, too. Ebb does not
@@ -24,7 +24,7 @@ const FUNCTION: &str = "AWS::Lambda::Function";
 const GROUP: &str = "AWS::EC2::SecurityGroup";
 const ROLE: &str = "AWS::IAM::Role";
 
-/// Each edge leads from a custom resource to something that its handler works with.
+/// Returns an edge from each custom resource that the run deletes to each resource that its handler works with.
 pub(super) fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
     let links = Links::from_graph(graph, region);
     let own = OwnNames::from_graph(graph);
@@ -46,15 +46,16 @@ pub(super) fn edges(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
     edges
 }
 
-/// A resource that another one needs to continue working, and why more is needed with it in turn.
+/// Names a resource that another one needs to continue working, and the cause for which more is needed with it in turn.
 #[derive(Clone, Copy)]
 struct Needed {
     node: usize,
     then: Option<Cause>,
 }
 
-/// What `custom` names, and what that needs to continue working. Other custom resources are not among these, because two of them on
-/// one bucket would wait for each other. Many share a handler, so `known_steps` remembers what was found.
+/// Returns what the custom resource `custom` names, and what that needs to continue working. Other custom resources are not among
+/// these, because two of them on one bucket would wait for each other. Many share a handler, so `known_steps` remembers what was
+/// found.
 fn working_for(links: &Links<'_>, custom: usize, known_steps: &mut BTreeMap<Survivor, Vec<Needed>>) -> BTreeSet<usize> {
     // CDK's own handlers work only on their bucket or repository.
     let takes_all = !is_of_cdk(links.row(custom));
@@ -77,6 +78,7 @@ fn working_for(links: &Links<'_>, custom: usize, known_steps: &mut BTreeMap<Surv
     working
 }
 
+/// Returns the resources that stay directly with `survivor`, without looking for handlers.
 fn needed_by(links: &Links<'_>, survivor: Survivor) -> Vec<Needed> {
     let mut needed = Vec::new();
     for link in Link::ALL {
@@ -91,7 +93,7 @@ fn needed_by(links: &Links<'_>, survivor: Survivor) -> Vec<Needed> {
     needed
 }
 
-/// What the run records, each as [`name`] gives it.
+/// Holds the functions, security groups and roles that the run records, each as [`name`] gives it.
 #[derive(Default)]
 struct OwnNames {
     functions: BTreeSet<String>,
@@ -115,12 +117,13 @@ impl OwnNames {
     }
 }
 
-/// The security groups and roles with which a handler works. They can be another stack's, so no link leads to them.
+/// Holds the security groups and roles with which a handler works. They can be another stack's, so no link leads to them.
 #[derive(Default)]
 struct Access {
     groups: BTreeSet<String>,
     roles: BTreeSet<String>,
-    /// A function is another stack's, or the state hides its role or its groups. Any that the run does not record may be its.
+    /// Says whether one of the handler's functions is another stack's, or the state hides its role or its groups. The handler may
+    /// then have any role or group that the run does not record.
     is_unknown: bool,
 }
 
@@ -145,7 +148,7 @@ impl Access {
         access
     }
 
-    /// Whether `row` may be a rule for one of the groups, or a policy on one of the roles.
+    /// Says whether `row` may be a rule for one of the groups, or a policy on one of the roles.
     fn may_come_from(&self, row: &Row, own: &OwnNames) -> bool {
         match row.resource_type.as_str() {
             "AWS::EC2::SecurityGroupEgress" | "AWS::EC2::SecurityGroupIngress" => {
@@ -159,17 +162,21 @@ impl Access {
         }
     }
 
+    /// Says whether the handler may use the role or group `id`. It is known to use those in `used`, and the run records those in
+    /// `own`.
     fn may_be_among(&self, id: &str, used: &BTreeSet<String>, own: &BTreeSet<String>) -> bool {
         let name = name(id);
         used.contains(&name) || is_masked(id) && !used.is_empty() || self.is_unknown && !own.contains(&name)
     }
 }
 
+/// Returns all texts in these `properties` of the resource.
 fn texts<'a>(row: &'a Row, properties: &[&str]) -> Vec<&'a str> {
     properties.iter().filter_map(|property| row.properties.get(*property)).flat_map(json::texts).collect()
 }
 
-/// Without the rest of an ARN, such as the alias of a function. The names of roles have no case.
+/// Returns the name in an ID or ARN, without the rest of the ARN, such as the alias of a function. The result is in lower case,
+/// because the names of roles have no case.
 fn name(id: &str) -> String {
     short(id).split(':').next().unwrap_or_default().to_ascii_lowercase()
 }

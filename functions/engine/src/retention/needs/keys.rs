@@ -1,4 +1,4 @@
-//! Which KMS keys stay: without its key, no one can read a final snapshot, a backup or retained data.
+//! Finds the KMS keys that stay: without its key, no one can read a final snapshot, a backup or retained data.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::graph::final_snapshot;
 use crate::marks::holder::{Holder, HolderKind};
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
 
-/// The keys of the run's stacks, once with the ID and once with each alias.
+/// Returns the keys of the run's stacks, once with the ID and once with each alias.
 pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
     let nodes = graph.nodes();
     let keys = (0..nodes.len()).filter(|&key| is_kms_key(&nodes[key].row.resource_type));
@@ -22,7 +22,8 @@ pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
     keys.flat_map(|key| with_aliases(graph, key).into_iter().filter_map(move |by| named(key, by))).collect()
 }
 
-/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more, each with all that needs it.
+/// Returns the IDs and aliases of the keys that data needs after this run, when no state shows that any more, each with all that
+/// needs it.
 pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
@@ -50,23 +51,24 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
     needed
 }
 
-/// The aliases that the run records, each with the ID of its key. That key can be another stack's.
+/// Returns the aliases that the run records, each with the ID of its key. That key can be another stack's.
 pub fn aliases(graph: &Graph) -> BTreeMap<&str, &str> {
     graph.nodes().iter().filter_map(|node| ebb_model::cdkd::kms::alias_and_key(&node.row)).collect()
 }
 
-/// The IDs and aliases of the keys that a resource names, and the keys behind these `aliases`.
+/// Returns the IDs and aliases of the keys that a resource names, and the keys behind these `aliases`.
 pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>) -> BTreeSet<&'a str> {
     let named = texts_of_keys(row).filter_map(key_id);
     named.flat_map(|name| std::iter::once(name).chain(aliases.get(name).copied())).collect()
 }
 
+/// Returns the texts that may name a key, from the resource's properties and from what cdkd has observed of it.
 fn texts_of_keys(row: &Row) -> impl Iterator<Item = &str> {
     let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));
     named.chain(row.observed_keys.iter().map(String::as_str))
 }
 
-/// Adds the entry for `row` under each name by which it knows a key.
+/// Adds `holder`, the entry for `row`, to `needed` under each name by which `row` knows a key.
 pub(crate) fn add_to_keys(
     needed: &mut BTreeMap<String, Vec<Holder>>,
     holder: &Holder,
@@ -85,14 +87,15 @@ pub(crate) fn add_to_keys(
     }
 }
 
+/// Adds `holder` to `needed` under each key that only old versions of the states name for `row`.
 fn add_to_earlier_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, record: &RunRecord) {
     for key in record.traces.earlier_keys.keys_for(row) {
         needed.entry(key.to_owned()).or_default().push(holder.clone());
     }
 }
 
-/// The needs for keys that neither the run's resources nor a mark show yet: those of the orphans of these states, those that only
-/// old versions of the states show, and those of the data of others.
+/// Returns the needs for keys that neither the run's resources nor a mark show yet: those of the orphans of these states, those
+/// that only old versions of the states show, and those of the data of others.
 pub fn unwritten_key_holders<'a>(
     record: &RunRecord,
     graph: &Graph,
@@ -111,7 +114,7 @@ pub fn unwritten_key_holders<'a>(
     needed
 }
 
-/// The keys that [data outside the run](crate::retention::outside_data) needs, by ID or alias.
+/// Returns the keys that [data outside the run](crate::retention::outside_data) needs, by ID or alias.
 pub fn outside_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> {
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     for data in &record.traces.outside_data {
@@ -122,8 +125,8 @@ pub fn outside_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> 
     needed
 }
 
-/// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
-/// itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
+/// Returns the data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only
+/// if the run itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
 pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
     let is_deleted = |node: &&Node| {
         let leaves_copies = ebb_catalog::find(&node.row.resource_type).snapshot.is_some();
@@ -133,7 +136,7 @@ pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Ve
     stores.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
 }
 
-/// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
+/// Returns the keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
 pub fn orphan_key_holders<'a>(
     record: &RunRecord,
     states: impl Iterator<Item = (&'a str, &'a StateDoc)>,
@@ -149,8 +152,8 @@ pub fn orphan_key_holders<'a>(
     needed
 }
 
-/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. What stays only for a mark has
-/// none, and is a survivor itself.
+/// Returns each resource (`stack/LogicalId`) that the run retains for data, with an entry for every survivor of the run that
+/// needs it. A resource that stays only for a mark has no entry, and is a survivor itself.
 pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
     let retained = |node: usize| record.resources.get(&nodes[node].id).filter(|row| row.is_retained());
@@ -183,7 +186,8 @@ pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<H
     held
 }
 
-/// `None` for the copy of a resource that leaves none.
+/// Returns the entry for a mark which says that `node` needs the marked resource. For [`Cause::Copy`], the entry is about its
+/// final snapshot or backups, and is `None` if it leaves none.
 fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
     Some(match cause {
         Cause::Copy => Holder::new(HolderKind::Lasting, run, node, &why_copy_stays(run, node)?),
@@ -191,6 +195,8 @@ fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
     })
 }
 
+/// Says whether the resource continues to use its keys after the run, because it is retained or is data that another stack takes
+/// over.
 fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
     // The stack that takes data over can give it a new key.
     let is_handed_over = row.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
@@ -198,13 +204,14 @@ fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
     is_handed_over || is_left && !ebb_catalog::is_custom_resource(&node.row.resource_type)
 }
 
-/// A key and its aliases. A resource that names an alias uses the key, too.
+/// Returns a key and its aliases. A resource that names an alias uses the key, too.
 fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
     let aliases = graph.needed_by(key).iter().copied().filter(|&by| graph.nodes()[by].row.resource_type == ALIAS);
     std::iter::once(key).chain(aliases).collect()
 }
 
-/// Why data of a resource stays although the resource is deleted.
+/// Returns why the key of a deleted resource is still needed: for its final snapshot or its automated backups. Returns `None` if
+/// the delete leaves neither.
 pub(crate) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
     let Node { id, row, fate, .. } = node;
     let is_asked = *fate == Fate::Snapshot && ebb_catalog::find(&row.resource_type).snapshot.is_some();

@@ -21,62 +21,66 @@ use crate::{Graph, Node};
 
 pub(super) const ALIAS: &str = "AWS::KMS::Alias";
 pub(crate) const SECRET: &str = "AWS::SecretsManager::Secret";
-/// It ties a secret to its database.
+/// A resource of this type ties a secret to its database.
 pub(crate) const ATTACHMENT: &str = "AWS::SecretsManager::SecretTargetAttachment";
 const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
 
-/// What another resource is to a survivor.
+/// Says what another resource is to a survivor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Link {
-    /// A KMS key that it names, also by an alias.
+    /// The survivor names this KMS key, also by an alias.
     Key,
-    /// An alias of a key that it names.
+    /// The survivor names this alias of a key.
     Alias,
-    /// A secret that it names, or the attachment of a secret to it.
+    /// The survivor names this secret, or this attachment ties a secret to the survivor.
     Password,
-    /// The policy or the rotation schedule of a secret.
+    /// The survivor is a secret, and this is its policy or its rotation schedule.
     SecretPart,
-    /// What AWS does not delete while the survivor uses it: subnets, security groups, parameter groups.
+    /// AWS does not delete this resource while the survivor uses it: a subnet, a security group or a parameter group.
     Network,
+    /// The survivor is a database or a snapshot, and uses this option group of RDS.
     OptionGroup,
-    /// A data store among these, such as the cluster of a database instance.
+    /// AWS does not delete this data store while the survivor uses it, such as the cluster of a database instance.
     Store,
-    /// What it is in, and what AWS deletes only with its contents.
+    /// The survivor is in this resource, which AWS deletes only with its contents.
     Container,
-    /// What has its data, such as a table of a table bucket, or a knowledge base that takes its vectors with it.
+    /// This resource has the survivor's data, such as a table of a table bucket, or a knowledge base that takes its vectors with
+    /// it.
     Contents,
-    /// Anything else that its stack has put into a data store, such as a Glue table or a DNS record.
+    /// The survivor is a data store, and its stack has put this resource into it, such as a Glue table or a DNS record. What has
+    /// the store's data is `Contents` instead.
     Item,
-    /// What AWS would delete it with, such as the API of a stage.
+    /// AWS would delete the survivor with this resource, such as the API of a stage.
     Parent,
-    /// The function, role or log group with which it runs.
+    /// The survivor runs with this function, role or log group.
     RunsWith,
-    /// A role that it must not outlive. Without its role, the group of a user pool cannot be imported: cdkd would replace it, which
-    /// removes its members. A protected user pool needs its SMS role to lose its protection.
+    /// The survivor must not outlive this role. Without its role, the group of a user pool cannot be imported: cdkd would replace
+    /// it, which removes its members. A protected user pool needs its SMS role to lose its protection.
     OwnRole,
-    /// Anything else that it needs.
+    /// The survivor needs this resource in any other way.
     Uses,
-    /// What its policy gives access to.
+    /// The survivor's policy gives access to this resource.
     Grants,
-    /// A data store among these.
+    /// The survivor's policy gives access to this data store.
     GrantedData,
-    /// A policy, a permission or another value in it.
+    /// This resource is a policy, a permission or another value in the survivor.
     Setting,
-    /// The policy of a data store, if it denies someone access.
+    /// The survivor is a data store, and this policy of it denies someone access.
     Restriction,
-    /// What configures it, such as the client of a user pool or the auto scaling of a table.
+    /// This resource configures the survivor, such as the client of a user pool or the auto scaling of a table.
     Configures,
-    /// The instance of a cluster.
+    /// The survivor is a cluster, and this is one of its instances.
     Member,
-    /// A custom resource whose handler could empty it.
+    /// The handler of this custom resource could empty the survivor.
     MayEmpty,
-    /// One of these that has the rights to do so, unless the template spells its delete out.
+    /// The handler of this custom resource could empty the survivor and has the rights to do so, and the template does not spell
+    /// its delete out.
     Empties,
-    /// A custom resource whose handler could change it, if it has nothing to empty.
+    /// The handler of this custom resource could change the survivor, which has nothing to empty.
     Handler,
-    /// The custom resource that sets the notifications of a bucket.
+    /// The survivor is a bucket, and this custom resource sets its notifications.
     Notifications,
-    /// What it replaced in a deployment that did not end.
+    /// The survivor has replaced this resource in a deployment that did not end.
     OldCopy,
 }
 
@@ -109,7 +113,7 @@ impl Link {
         Link::OldCopy,
     ];
 
-    /// The links with which a resource of the type `own_type` can need one of the type `other`, apart from keys.
+    /// Returns the links with which a resource of the type `own_type` can need one of the type `other`, apart from keys.
     pub(crate) fn possible(own_type: &str, other: &str) -> impl Iterator<Item = Link> {
         let links = [
             (Link::Password, other == SECRET),
@@ -122,32 +126,33 @@ impl Link {
         links.into_iter().filter_map(|(link, is_possible)| is_possible.then_some(link))
     }
 
-    /// Whether `confirmResources` deletes the other resource, although it would stay with the survivor.
+    /// Says whether `confirmResources` deletes the other resource, although it would stay with the survivor.
     pub(crate) fn yields_to_confirmation(self) -> bool {
         matches!(self, Link::Contents | Link::Item | Link::Restriction | Link::Empties)
     }
 
-    /// Whether the other resource belongs to the survivor. Otherwise the survivor needs it.
+    /// Says whether the other resource belongs to the survivor. Otherwise the survivor needs it.
     pub(crate) fn is_part(self) -> bool {
         use Link::{Configures, Handler, MayEmpty, Member, Notifications, SecretPart, Setting};
         matches!(self, SecretPart | Setting | Configures | Member | MayEmpty | Handler | Notifications)
     }
 }
 
+/// Finds the links between the resources of a run on demand, and remembers the references that it has read.
 pub(crate) struct Links<'a> {
     nodes: &'a [Node],
-    /// Without it, there are no containers, and only the states say what a masked value may be.
+    /// Holds the graph once it is built. Without it, there are no containers, and only the states say what a masked value may be.
     graph: Option<&'a Graph>,
     region: String,
     identifiers: OnceCell<IdentifierIndex>,
-    /// For each node, what it names.
+    /// Caches, for each node, the references that it has.
     named: Vec<OnceCell<Vec<Reference<'a>>>>,
-    /// For each node, the references to it. Their `target` is the node that has them.
+    /// Caches, for each node, the references to it. Their `target` is the node that has them.
     naming: OnceCell<Vec<Vec<Reference<'a>>>>,
-    /// Keys, aliases, secrets and their attachments.
+    /// Caches the nodes of keys, aliases, secrets and their attachments.
     credentials: OnceCell<Vec<usize>>,
     containers: OnceCell<Vec<usize>>,
-    /// By stack and logical ID.
+    /// Caches the nodes by stack and logical ID.
     by_name: OnceCell<HashMap<(&'a str, &'a str), usize>>,
 }
 
@@ -156,7 +161,7 @@ impl<'a> Links<'a> {
         Links { graph: Some(graph), ..Links::among(graph.nodes(), region) }
     }
 
-    /// Before the graph is built.
+    /// Creates the links from the nodes alone, for use before the graph is built.
     pub(crate) fn among(nodes: &'a [Node], region: &str) -> Self {
         Links {
             nodes,
@@ -187,7 +192,7 @@ impl<'a> Links<'a> {
         &self.row(node).resource_type
     }
 
-    /// The resources that are `link` to `node`, sorted by id.
+    /// Returns the resources that are `link` to `node`, sorted by id.
     pub(crate) fn from(&self, node: usize, link: Link) -> Vec<usize> {
         let own_type = self.type_of(node);
         let mut found = match link {
@@ -258,7 +263,8 @@ impl<'a> Links<'a> {
         found
     }
 
-    /// The IDs of the secrets that an attachment ties to this database, or has tied to this leftover. They can be another stack's.
+    /// Returns the IDs of the secrets that an attachment ties to this database, or has tied to this leftover. They can be another
+    /// stack's.
     pub(crate) fn attached_secrets(&self, node: usize) -> BTreeSet<&'a str> {
         let mut ids: BTreeSet<&str> = self.nodes[node].attached_secrets.iter().map(String::as_str).collect();
         for attachment in self.attachments(node) {
@@ -274,22 +280,23 @@ impl<'a> Links<'a> {
         ids
     }
 
-    /// The resource whose properties name `held`, whose delete `blocker` blocks: the blocker itself, or its subnet group, for example.
+    /// Returns the resource whose properties name `held`, whose delete `blocker` blocks: the blocker itself, or its subnet group,
+    /// for example.
     pub(crate) fn named_for(&self, blocker: usize, held: usize) -> usize {
         network::held_by(self, blocker).get(&held).copied().unwrap_or(blocker)
     }
 
-    /// The hashes of the words with which it may need something that the run does not record.
+    /// Returns the hashes of the words with which `node` may need something that the run does not record.
     pub(crate) fn needed_outside(&self, node: usize) -> Vec<Hash> {
         self.identifiers().foreign_needs(self.row(node), &self.region)
     }
 
-    /// Whether it may need a resource that the run does not record, of a type that `is_wanted` takes.
+    /// Says whether `node` may need a resource that the run does not record, of a type that `is_wanted` accepts.
     pub(crate) fn may_need_outside(&self, node: usize, is_wanted: impl Fn(&str) -> bool) -> bool {
         self.identifiers().may_need_foreign(self.row(node), &self.region, is_wanted)
     }
 
-    /// What it needs in any way, as opposed to what it only watches, admits or has access to.
+    /// Returns what `node` needs in any way, as opposed to what it only watches, admits or has access to.
     pub(crate) fn all_needed(&self, node: usize) -> Vec<usize> {
         self.needed(node, |_, _| true)
     }
@@ -298,7 +305,7 @@ impl<'a> Links<'a> {
         self.identifiers.get_or_init(|| IdentifierIndex::from_rows(self.nodes.iter().map(|node| &node.row), &self.region))
     }
 
-    /// Whether the resource configures a key or a data store, or is a member of one.
+    /// Says whether the resource configures a key or a data store, or is a member of one.
     pub(super) fn is_part_of_store(&self, node: usize) -> bool {
         let is_part = |whole: usize| {
             [Link::Setting, Link::Configures, Link::Member].iter().any(|&link| self.from(whole, link).contains(&node))
@@ -306,6 +313,7 @@ impl<'a> Links<'a> {
         self.needed(node, |whole, _| parts::is_store(whole)).into_iter().any(is_part)
     }
 
+    /// Returns the references from `node` to other resources of the run.
     pub(super) fn named(&self, node: usize) -> &[Reference<'a>] {
         self.named[node].get_or_init(|| {
             let identifiers = self.identifiers();
@@ -320,6 +328,7 @@ impl<'a> Links<'a> {
         })
     }
 
+    /// Returns the references to `node`. The `target` of each is the resource that has the reference.
     fn naming(&self, node: usize) -> &[Reference<'a>] {
         let all = self.naming.get_or_init(|| {
             let mut naming = vec![Vec::new(); self.nodes.len()];
@@ -331,22 +340,23 @@ impl<'a> Links<'a> {
         &all[node]
     }
 
-    /// What `node` needs, if `counts` takes its type and the property.
+    /// Returns the resources that `node` needs, if `counts` accepts their type and the property of `node` that names them.
     pub(super) fn needed(&self, node: usize, counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
         self.ends(self.named(node), counts)
     }
 
-    /// What needs `node`, if `counts` takes its type and its property.
+    /// Returns the resources that need `node`, if `counts` accepts their type and their property that names it.
     fn needing(&self, node: usize, counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
         self.ends(self.naming(node), counts)
     }
 
+    /// Returns the targets of those `references` that are needs, if `counts` accepts the target's type and the property.
     fn ends(&self, references: &[Reference<'_>], counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
         let needs = references.iter().filter(|at| at.sense == Sense::Needs && counts(self.type_of(at.target), at.property));
         needs.map(|at| at.target).collect()
     }
 
-    /// The resources that the state records as dependencies of `node`.
+    /// Returns the resources that the state records as dependencies of `node`.
     pub(super) fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
         let by_name = self.by_name.get_or_init(|| {
             self.nodes.iter().enumerate().map(|(n, node)| ((node.stack.as_str(), node.row.logical_id.as_str()), n)).collect()
@@ -355,13 +365,14 @@ impl<'a> Links<'a> {
         row.dependencies.iter().filter_map(move |id| by_name.get(&(stack.as_str(), id.as_str())).copied())
     }
 
+    /// Returns the run's keys, aliases, secrets and attachments of secrets.
     fn all_credentials(&self) -> &[usize] {
         let is_credential = |&node: &usize| ebb_catalog::find(self.type_of(node)).needed_while_used;
         self.credentials.get_or_init(|| (0..self.nodes.len()).filter(is_credential).collect())
     }
 
-    /// The keys or secrets that `node` may use. AWS deletes them while they are in use, so any mention counts, and so does a
-    /// dependency if a value cannot be read.
+    /// Returns the keys or secrets that `node` may use, of the types that `is_meant` accepts. AWS deletes them while they are in
+    /// use, so any mention counts, and so does a dependency if a value cannot be read.
     fn credentials(&self, node: usize, is_meant: impl Fn(&str) -> bool) -> Vec<usize> {
         let row = self.row(node);
         let may_use = |other: usize| match self.graph {
@@ -377,7 +388,8 @@ impl<'a> Links<'a> {
         candidates.filter(|&other| may_use(other) || self.named(node).iter().any(|at| at.target == other)).collect()
     }
 
-    /// A database does not have to name a secret that is attached to it.
+    /// Returns the attachments that tie a secret to the database `node`. A database does not have to name a secret that is
+    /// attached to it.
     fn attachments(&self, node: usize) -> Vec<usize> {
         let row = self.row(node);
         let is_attached = |&other: &usize| {
@@ -389,6 +401,7 @@ impl<'a> Links<'a> {
         self.all_credentials().iter().copied().filter(is_attached).collect()
     }
 
+    /// Returns the resources that `node` may be in. See [`Link::Container`].
     fn containers(&self, node: usize) -> Vec<usize> {
         let Some(graph) = self.graph else { return Vec::new() };
         let contains = |other: usize| ebb_catalog::find(self.type_of(other)).contains;
@@ -398,6 +411,7 @@ impl<'a> Links<'a> {
         all.iter().copied().filter(fits).filter(|&container| network::may_be_in(graph, node, container)).collect()
     }
 
+    /// Returns the resources that have the data of `node`. See [`Link::Contents`].
     fn contents(&self, node: usize) -> Vec<usize> {
         let own_type = self.type_of(node);
         if !ebb_catalog::has_contents(own_type)
@@ -418,6 +432,7 @@ impl<'a> Links<'a> {
         contents
     }
 
+    /// Returns what the stack has put into `store`, except what leads to another resource. See [`Link::Item`].
     fn items(&self, store: usize) -> Vec<usize> {
         let store_type = self.type_of(store);
         let mut items = self.needing(store, |part, at| {
@@ -428,7 +443,7 @@ impl<'a> Links<'a> {
         items
     }
 
-    /// Whether an item sends requests or events to another resource, which it must not outlive.
+    /// Says whether an item sends requests or events to another resource, which it must not outlive.
     fn leads_elsewhere(&self, item: usize, store: usize) -> bool {
         if self.type_of(item).starts_with("AWS::Route53::RecordSet") {
             return self.has_record_to_elsewhere(item, store);
@@ -436,8 +451,9 @@ impl<'a> Links<'a> {
         parts::is_route(self.type_of(item))
     }
 
-    /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the
-    /// environment of its function, so it counts if it depends on the resource in any way.
+    /// Returns the custom resources whose handlers could work on `node`. Ebb knows what CDK's own handlers work on. Any other
+    /// handler may know a resource from its properties, or from the environment of its function, so it counts if it depends on
+    /// the resource in any way.
     fn handlers(&self, node: usize) -> Vec<usize> {
         let customs: Vec<usize> = (0..self.nodes.len()).filter(|&other| is_custom_resource(self.type_of(other))).collect();
         let works_on = |&custom: &usize| {
@@ -454,6 +470,7 @@ impl<'a> Links<'a> {
         customs.into_iter().filter(works_on).collect()
     }
 
+    /// Says whether the custom resource `custom` names `node` or depends on it, also through others.
     fn reaches(&self, custom: usize, node: usize) -> bool {
         // A handler takes any property, so there a name needs no other evidence.
         let names = |identifiers: &IdentifierIndex| {
@@ -462,7 +479,7 @@ impl<'a> Links<'a> {
         self.reached_by(custom)[node] || self.identifiers.get().is_some_and(names)
     }
 
-    /// For each node: whether `custom` names it or depends on it, also through others.
+    /// Says for each node whether `custom` names it or depends on it, also through others.
     pub(super) fn reached_by(&self, custom: usize) -> Vec<bool> {
         let (mut seen, mut next) = (vec![false; self.nodes.len()], vec![custom]);
         while let Some(by) = next.pop() {
@@ -474,6 +491,7 @@ impl<'a> Links<'a> {
         seen
     }
 
+    /// Returns the resources that `node` has replaced in a deployment that did not end.
     fn old_copies(&self, node: usize) -> Vec<usize> {
         let Node { stack, row, .. } = &self.nodes[node];
         let is_old = |other: &Node| {
@@ -483,29 +501,32 @@ impl<'a> Links<'a> {
     }
 }
 
-/// Whether a handler may have put something of value into it, such as the password of a secret or the workloads of a cluster. Most
-/// of a stack depends on its key, but no handler changes a key.
+/// Says whether a handler may have put something of value into a resource of this type, such as the password of a secret or the
+/// workloads of a cluster. Most of a stack depends on its key, but no handler changes a key.
 fn may_be_changed(resource_type: &str) -> bool {
     !resource_type.starts_with("AWS::KMS::")
         && (ebb_catalog::can_hold_data(resource_type) || ebb_catalog::has_preflight(resource_type))
 }
 
+/// Says whether a resource runs with the resource of the type `used` that its `property` names. See [`Link::RunsWith`].
 fn runs_with(used: &str, property: &str) -> bool {
     let is_log_group = used == "AWS::Logs::LogGroup" && property == "LoggingConfig";
     is_log_group || property != "Environment" && ["AWS::IAM::", "AWS::Lambda::"].iter().any(|service| used.starts_with(service))
 }
 
+/// Says whether the resource must not outlive its role. See [`Link::OwnRole`].
 fn needs_its_role(row: &Row) -> bool {
     let is_protected = row.properties.get("DeletionProtection").is_some_and(|value| value == "ACTIVE");
     row.resource_type == "AWS::Cognito::UserPoolGroup" || row.resource_type == "AWS::Cognito::UserPool" && is_protected
 }
 
-/// What is only in a container, such as a DNS record, does not configure it. A policy does.
+/// Says whether a resource of the type `part` is only in a container of the type `whole`, as a DNS record is in its zone. Such a
+/// resource does not configure its container. A policy does.
 fn is_content(part: &str, whole: &str) -> bool {
     ebb_catalog::find(whole).contains.contains(&part) && !whole.starts_with("AWS::IAM::")
 }
 
-/// Whether a resource of the type `part` configures the resource of the type `whole` that its `property` names.
+/// Says whether a resource of the type `part` configures the resource of the type `whole` that its `property` names.
 fn configures(part: &str, property: &str, whole: &str) -> bool {
     if let Some(only) = parts::configures(part) {
         // The ID of a scaled service has its cluster, too.
@@ -520,6 +541,7 @@ fn configures(part: &str, property: &str, whole: &str) -> bool {
     service(part) == service(whole) && part != whole && property != "Environment" && !is_separate && parts::set_in(part).is_none()
 }
 
+/// Returns the type without its last part, such as `AWS::S3` for `AWS::S3::Bucket`.
 fn service(resource_type: &str) -> Option<&str> {
     resource_type.rsplit_once("::").map(|(service, _)| service)
 }

@@ -6,9 +6,9 @@
 //!   waits.
 //! - A resource that only watches another one, or only admits it, does not need it. An alarm on that queue blocks nothing.
 //!
-//! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`crate::references`] finds which
-//! resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says which
-//! links count for which cause, and [`walk`] follows them. [`between`] is the table for references from other stacks.
+//! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`crate::references`] finds
+//! which resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says
+//! which links count for which cause, and [`walk`] follows them. [`between`] is the table for references from other stacks.
 //! `docs/guide/what-gets-deleted.md` and `docs/rules/neighbours.md` tell users the results.
 
 pub(crate) mod between;

@@ -12,7 +12,8 @@ use serde_json::Value;
 use super::Links;
 use crate::Graph;
 
-/// Whether a resource that lives in a network blocks the delete of what its `property` names, which has this type.
+/// Says whether a resource that lives in a network blocks the delete of a resource of `resource_type` that it names in
+/// `property`.
 pub(super) fn is_held(resource_type: &str, property: &str) -> bool {
     match held(resource_type) {
         Some(Named::Anywhere) => !FREE_TEXT.contains(&property),
@@ -21,7 +22,7 @@ pub(super) fn is_held(resource_type: &str, property: &str) -> bool {
     }
 }
 
-/// The nodes whose deletes `blocker` blocks, each with the node that names it.
+/// Returns the nodes whose deletes `blocker` blocks, each with the node that names it.
 pub(super) fn held_by(links: &Links<'_>, blocker: usize) -> BTreeMap<usize, usize> {
     let (mut found, mut next) = (BTreeMap::new(), VecDeque::from([blocker]));
     while let Some(by) = next.pop_front() {
@@ -44,7 +45,7 @@ pub(super) fn held_by(links: &Links<'_>, blocker: usize) -> BTreeMap<usize, usiz
     found
 }
 
-/// Whether the graph deletes `node` before `container`. Either can be in a nested stack, whose row then has the edge.
+/// Says whether the graph deletes `node` before `container`. Either can be in a nested stack, whose row then has the edge.
 pub(super) fn may_be_in(graph: &Graph, node: usize, container: usize) -> bool {
     let nodes = graph.nodes();
     let with_stacks_around = |inner: usize| {
@@ -59,7 +60,8 @@ pub(super) fn may_be_in(graph: &Graph, node: usize, container: usize) -> bool {
     with_stacks_around(node).any(|from| with_stacks_around(container).any(|to| has_edge(from, to)))
 }
 
-/// AWS does not detach an internet gateway from a VPC that has a public address.
+/// Says whether `blocker` has a public address. `held` has the resources that it blocks, such as its subnets. AWS does not detach
+/// an internet gateway from a VPC that has a public address.
 fn has_public_address<'a>(blocker: &Row, mut held: impl Iterator<Item = &'a Row>) -> bool {
     let property = |name: &str| blocker.properties.get(name);
     match blocker.resource_type.as_str() {

@@ -8,7 +8,7 @@ use ebb_catalog::{is_kms_key, parts};
 use super::{ATTACHMENT, Link, Links, handlers};
 use crate::Graph;
 
-/// The graph in which data also needs its keys and passwords, and each custom resource what its handler works with.
+/// Adds edges to the graph, so that data also needs its keys and passwords, and each custom resource what its handler works with.
 pub fn graph_with_named_needs(mut graph: Graph, region: &str) -> Graph {
     let data_needs = needs_of_data(&graph, region);
     graph.add_needs_of_data(data_needs);
@@ -17,7 +17,8 @@ pub fn graph_with_named_needs(mut graph: Graph, region: &str) -> Graph {
     graph
 }
 
-/// AWS deletes a key, an alias or a secret while data still uses it, so only the order protects these.
+/// Returns the edges from each data store to its keys, aliases and secrets. AWS deletes these while data still uses them, so only
+/// the order protects them.
 fn needs_of_data(graph: &Graph, region: &str) -> Vec<(usize, usize)> {
     let links = Links::from_graph(graph, region);
     let mut edges = Vec::new();

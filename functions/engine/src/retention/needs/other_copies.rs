@@ -1,4 +1,4 @@
-//! Which keys stay for the snapshots and backups that someone else has made of deleted data.
+//! Finds the keys that stay for the snapshots and backups that someone else has made of deleted data.
 //!
 //! For example, a person takes a snapshot of a preview's database. The teardown deletes the database, and retains its key until
 //! AWS says that the snapshot is gone.
@@ -14,7 +14,8 @@ use super::{Link, Links, aliases, key_id, keys_named_by};
 use crate::marks::holder::Holder;
 use crate::{Graph, Node, RunRecord};
 
-/// Whether the check of `node` has to ask for such copies. Without a key of a customer, nothing depends on the answer.
+/// Says whether the check of `node` has to ask AWS for its snapshots and backups. Without a key of a customer, nothing depends on
+/// the answer.
 pub(crate) fn asks_for_copies(record: &RunRecord, links: &Links<'_>, node: usize) -> bool {
     let row = links.row(node);
     // The data of an instance is that of its cluster.
@@ -26,7 +27,7 @@ pub(crate) fn asks_for_copies(record: &RunRecord, links: &Links<'_>, node: usize
         && (may_end_marks || !keys_of_copies(record, links, node).is_empty())
 }
 
-/// The IDs and aliases of all keys that Ebb has seen `node` use. An old backup has an old key.
+/// Returns the IDs and aliases of all keys that Ebb has seen `node` use. An old backup has an old key.
 pub(crate) fn keys_of_copies(record: &RunRecord, links: &Links<'_>, node: usize) -> BTreeSet<String> {
     let (nodes, listed) = (links.nodes(), &record.traces.listed);
     let Node { id, row, .. } = &nodes[node];
@@ -38,7 +39,8 @@ pub(crate) fn keys_of_copies(record: &RunRecord, links: &Links<'_>, node: usize)
     own.chain(earlier).filter_map(|key| key_id(key)).chain(named).map(str::to_owned).collect()
 }
 
-/// The entries for the marks of those keys, by ID or alias. Data that is retained has an entry of its own.
+/// Returns the entries for the marks of the keys that such snapshots and backups need, by the key's ID or alias. It skips
+/// retained data, which has an entry of its own.
 pub fn other_copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (links, aliases) = (Links::from_graph(graph, &record.run.region), aliases(graph));
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();

@@ -10,7 +10,7 @@ use crate::{ResourceRecord, RunRecord, Status};
 
 type Resources = BTreeMap<String, ResourceRecord>;
 
-/// The status and the code that a resource gets without a call.
+/// Holds the status and the code that a resource gets without a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Ending {
     status: Status,
@@ -18,14 +18,18 @@ pub(crate) struct Ending {
 }
 
 impl Ending {
-    /// The state gets `Retain` for it, because a later run may not see the data that needs it.
+    /// Retains a resource that data needs. The state gets `Retain` for it, because a later run may not see that data.
     pub(crate) const FOR_DATA: Ending = Ending { status: Status::Retained, code: Code::HoldsRetained };
-    /// Nothing is written into the state for these three: the next run asks the neighbours again.
+    /// Retains a resource as if it had the policy `Retain`. Nothing is written into the state for this ending and the next two:
+    /// the next run asks the neighbours again.
     pub(crate) const BY_POLICY: Ending = Ending { status: Status::Retained, code: Code::Retained };
+    /// Retains a resource that another stack needs.
     pub(crate) const NEEDED: Ending = Ending { status: Status::Retained, code: Code::StillNeeded };
+    /// Leaves a resource in the state, because another stack has something in it or may record it.
     pub(crate) const OCCUPIED: Ending = Ending { status: Status::Blocked, code: Code::Shared };
 
-    /// Does nothing to a resource whose delete has begun, or that another stack records.
+    /// Settles the resource `id` with this status and code. It does nothing to a resource whose delete has begun. Only
+    /// [`Ending::FOR_DATA`] applies to a resource that another stack records.
     pub(crate) fn give(self, record: &mut RunRecord, id: &str, why: &str) {
         if record.resources.get(id).is_some_and(|row| row.is_open() && (row.shared.is_none() || self == Ending::FOR_DATA)) {
             record.settle(id, self.status, self.code, why);
@@ -33,10 +37,10 @@ impl Ending {
     }
 }
 
-/// A survivor that stays for another stack.
+/// Describes a survivor that stays for another stack.
 pub(crate) struct NeededSurvivor<'a> {
     pub(crate) survivor: Survivor,
-    /// Who needs it.
+    /// Says who needs the survivor, for people.
     pub(crate) why: &'a str,
 }
 
@@ -88,13 +92,14 @@ pub(crate) fn retain_with(
     stays.iter().map(|stay| stay.node).collect()
 }
 
+/// Returns what stays with the `survivors`, among the resources that are retained or whose delete has not begun.
 fn staying(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays, resources: &Resources) -> Vec<Stay> {
     let can_stay = |node: usize| resources.get(&links.nodes()[node].id).is_some_and(|row| row.is_open() || row.is_retained());
     walk(links, survivors, effect, can_stay)
 }
 
 impl Cause {
-    /// `None` if the resource is not retained, or does not exist any more.
+    /// Returns the cause for which a resource is retained, or `None` if it is not retained or does not exist any more.
     pub(crate) fn from_retained_row(row: &ResourceRecord) -> Option<Cause> {
         row.is_retained().then(|| match row.reason.as_ref().and_then(|reason| reason.code()) {
             Some(Code::RetainedByRequest) => Cause::Request,

@@ -1,7 +1,8 @@
-//! Reads what the statements of a recorded IAM policy or resource policy allow and deny. A value that cdkd has masked can say anything.
+//! Reads what the statements of a recorded IAM policy or resource policy allow and deny. A value that cdkd has masked can say
+//! anything.
 //!
-//! For example, `s3:DeleteObject*` on `arn:aws:s3:::files/*` allows a delete in the bucket `files`. A `Deny` for everyone but one role
-//! restricts that bucket, but one for plain HTTP does not.
+//! For example, `s3:DeleteObject*` on `arn:aws:s3:::files/*` allows a delete in the bucket `files`. A `Deny` for everyone but one
+//! role restricts that bucket, but one for plain HTTP does not.
 
 use ebb_model::cdkd::resource::holds_mask;
 use ebb_model::{Row, json};
@@ -9,10 +10,10 @@ use serde_json::Value;
 
 /// Denials with only these conditions refuse a way to connect, and no reader.
 const TRANSPORT: [&str; 2] = ["aws:securetransport", "s3:tlsversion"];
-/// How the actions begin that remove the contents of a store.
+/// The actions that remove the contents of a store begin with one of these words.
 const DELETES: [&str; 5] = ["admindelete", "batchdelete", "batchwriteitem", "delete", "partiqldelete"];
 
-/// Whether the policy may deny someone access, so that more can read without it.
+/// Says whether the policy may deny someone access, so that more can read without it.
 pub(super) fn restricts(policy: &Row) -> bool {
     let denials = statements(policy, "Deny");
     holds_mask(&policy.properties) || denials.iter().any(|denial| !is_only_about_transport(denial))
@@ -26,7 +27,7 @@ fn is_only_about_transport(denial: &Value) -> bool {
     !keys.is_empty() && keys.iter().all(|key| TRANSPORT.contains(&key.to_ascii_lowercase().as_str()))
 }
 
-/// Whether the policy, or the role with its inline policies, may allow a delete of what is in `store`.
+/// Says whether the policy, or the role with its inline policies, may allow a delete of what is in `store`.
 pub(super) fn allows_delete(policy: &Row, store: &Row) -> bool {
     let service = store.resource_type.split("::").nth(1).unwrap_or_default().to_ascii_lowercase();
     for statement in statements(policy, "Allow") {
@@ -40,24 +41,27 @@ pub(super) fn allows_delete(policy: &Row, store: &Row) -> bool {
     false
 }
 
+/// Says whether an `action` in lower case, which can be a pattern, may remove the contents of a store of `service`.
 fn may_delete(action: &str, service: &str) -> bool {
     let Some((prefix, verb)) = action.split_once(':') else { return true };
     let is_delete = |start: &&str| verb.starts_with(start) || before_wildcard(verb).is_some_and(|fixed| start.starts_with(fixed));
     prefix.starts_with(service) && DELETES.iter().any(is_delete)
 }
 
+/// Says whether the `Resource` of a statement may mean `store` or something in it.
 fn may_cover(resource: &str, store: &Row) -> bool {
     let arn = store.attributes.get("Arn").and_then(Value::as_str);
     let matches_pattern = before_wildcard(resource).is_some_and(|fixed| arn.is_none_or(|arn| arn.starts_with(fixed)));
     matches_pattern || store.physical_id.as_deref().is_none_or(|name| resource.contains(name))
 }
 
-/// `None` if the text is no pattern. A masked value and a policy variable count as wildcards.
+/// Returns the text before the first wildcard, or `None` if the text is no pattern. A masked value and a policy variable count as
+/// wildcards.
 fn before_wildcard(text: &str) -> Option<&str> {
     text.find(['*', '?', '$']).map(|at| &text[..at])
 }
 
-/// The statements with this `Effect`, wherever the properties have them.
+/// Returns the statements with this `Effect`, wherever the properties have them.
 pub(crate) fn statements(row: &Row, effect: &str) -> Vec<Value> {
     let mut found = Vec::new();
     // The trust policy of a role allows the role nothing.
@@ -67,6 +71,7 @@ pub(crate) fn statements(row: &Row, effect: &str) -> Vec<Value> {
     found
 }
 
+/// Adds the statements with this `effect` that are anywhere in `value` to `found`.
 fn collect(value: &Value, effect: &str, found: &mut Vec<Value>) {
     match value {
         Value::Object(_) if value["Effect"] == effect => found.push(value.clone()),

@@ -15,54 +15,57 @@
 
 use super::Link;
 
-/// Why a resource survives the teardown.
+/// Says why a resource survives the teardown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Cause {
-    /// Its `DeletionPolicy` retains it, or an earlier teardown retained it for data.
+    /// The resource's `DeletionPolicy` retains it, or an earlier teardown retained it for data.
     Policy,
-    /// `retainResources` names it.
+    /// `retainResources` names the resource.
     Request,
-    /// It is deleted, but its final snapshot or its backups stay.
+    /// The resource is deleted, but its final snapshot or its backups stay.
     Copy,
-    /// It rotates a secret that is retained.
+    /// The resource rotates a secret that is retained.
     Rotation,
-    /// It is retained although the request has `deleteRetained`.
+    /// The resource is retained although the request has `deleteRetained`.
     Spared,
-    /// It is protected or holds data, and the request has `skipGuarded`.
+    /// The resource is protected or holds data, and the request has `skipGuarded`.
     Guard,
-    /// Another state or the state bucket needs it.
+    /// Another state or the state bucket needs the resource.
     Neighbour,
-    /// It is a container, such as a hosted zone, and stays in the state until another stack has deleted what it has in there.
+    /// The resource is a container, such as a hosted zone, and stays in the state until another stack has deleted what it has in
+    /// there.
     Occupied,
-    /// Another state records it, too.
+    /// Another state records the resource, too.
     Shared,
-    /// Ebb could not delete it, or does not know whether it exists.
+    /// Ebb could not delete the resource, or does not know whether it exists.
     Skipped,
-    /// The same for a store, such as a table. A policy can name a key, too, but has no data that needs it.
+    /// Ebb could not delete a store, such as a table, or does not know whether it exists. This differs from `Skipped` because a
+    /// policy can name a key, too, but has no data that needs it.
     SkippedData,
 }
 
-/// How a resource stays with a survivor.
+/// Says how a resource stays with a survivor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HowItStays {
-    /// Its fate changes before the run begins, to that of the survivor.
+    /// The resource's fate changes before the run begins, to that of the survivor.
     Fate,
-    /// It is retained, and the stack's state is deleted all the same.
+    /// The resource is retained, and the stack's state is deleted all the same.
     Retained,
-    /// It stays in the state, where a later run finds it again.
+    /// The resource stays in the state, where a later run finds it again.
     Held,
-    /// The other stack takes it over together with the survivor.
+    /// The other stack takes the resource over together with the survivor.
     HandedOver,
 }
 
+/// Holds the table's answer for a resource that stays with a survivor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Follow {
     pub(crate) effect: HowItStays,
-    /// Why more stays with that resource in turn. `None` if nothing does.
+    /// Says why more stays with that resource in turn, or is `None` if nothing does.
     pub(crate) then: Option<Cause>,
 }
 
-/// `None` if the resource at the end of the link is deleted.
+/// Returns how the resource at the end of `link` stays with a survivor that has this `cause`, or `None` if it is deleted.
 pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, SkippedData, Spared};
     use HowItStays::{Fate, HandedOver, Held, Retained};
@@ -94,7 +97,8 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Spared, Member | Contents) => on(Fate, Spared),
         (Spared, Container | Item | SecretPart | Configures | MayEmpty | Handler | Notifications | OldCopy) => None,
 
-        // A snapshot does not know the alias, and a restored database can get a new password. AWS refuses to delete its option group.
+        // A snapshot does not know the alias, and a restored database can get a new password. AWS refuses to delete its option
+        // group.
         // https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_WorkingWithOptionGroups.html
         (Copy, Key | OptionGroup) => only(Retained),
         (Copy, _) => None,

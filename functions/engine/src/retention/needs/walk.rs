@@ -8,24 +8,25 @@ use std::collections::{BTreeSet, VecDeque};
 use super::table::{Follow, follows};
 use super::{Cause, HowItStays, Link, Links};
 
+/// Names a resource that stays, and the cause that decides what stays with it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Survivor {
     pub(crate) node: usize,
     pub(crate) cause: Cause,
 }
 
-/// A resource that stays with a survivor.
+/// Describes a resource that stays with a survivor.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stay {
     pub(crate) node: usize,
     pub(crate) survivor: Survivor,
-    /// The resource that it stays with: the survivor, or one that stays with that.
+    /// Names the resource that `node` directly stays with: the survivor, or one that stays with the survivor.
     pub(crate) with: usize,
     pub(crate) link: Link,
 }
 
-/// What stays with the `survivors` with this `effect`, the nearest first. A resource can be there more than once. `can_stay` says
-/// whether a resource still exists and can be left alone.
+/// Returns what stays with the `survivors` with this `effect`, the nearest first. A resource can be there more than once.
+/// `can_stay` says whether a resource still exists and can be left alone.
 pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays, can_stay: impl Fn(usize) -> bool) -> Vec<Stay> {
     let mut seen: BTreeSet<Survivor> = survivors.iter().copied().collect();
     let mut next: VecDeque<(Survivor, Survivor)> = survivors.iter().map(|&survivor| (survivor, survivor)).collect();
@@ -44,19 +45,21 @@ pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: HowItStays
     stays
 }
 
-/// A resource that stays directly with a survivor.
+/// Describes a resource that stays directly with a survivor.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Step {
     pub(crate) node: usize,
     pub(crate) link: Link,
     pub(crate) effect: HowItStays,
-    /// Why more stays with that resource in turn.
+    /// Says why more stays with that resource in turn.
     pub(crate) then: Option<Cause>,
 }
 
-/// The links that the table lets a survivor follow, with an effect that `counts`.
+/// Returns the resources that stay directly with a survivor, by the links that the table lets it follow. It takes only the links
+/// whose effect `counts` accepts.
 pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(HowItStays) -> bool) -> Vec<Step> {
-    // No one calls the handler of a retained custom resource again, so it needs nothing. Any other blocks its handler in the graph.
+    // No one calls the handler of a retained custom resource again, so it needs nothing. Any other blocks its handler in the
+    // graph.
     if ebb_catalog::is_custom_resource(&links.row(survivor.node).resource_type) {
         return Vec::new();
     }
@@ -76,7 +79,7 @@ pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(HowIt
     steps
 }
 
-/// The `survivors`, and each retained resource with every cause that it has through them.
+/// Returns the `survivors`, and each retained resource with every cause that it has through them.
 pub(crate) fn with_all_causes(
     links: &Links<'_>,
     survivors: Vec<Survivor>,
