@@ -175,7 +175,10 @@ impl StateIndex {
             }
             found.push(IndexedState { listed: stack_of(state, key, &content), content });
         }
-        if let Some(file) = stored.filter(|_| fresh > FEW && !self.is_read_only) {
+        if fresh > FEW
+            && !self.is_read_only
+            && let Some(file) = stored
+        {
             write(bucket, file, &entries).await;
         }
         self.known().insert(location, entries);

@@ -116,7 +116,9 @@ pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, end
             Err(error) if !error.kind.is_race() => return Err(error.into()),
             _ => tracing::info!(stack = %key.stack, region = %key.region, "released"),
         }
-        released.kept = kept.filter(|_| released.was_kept);
+        if released.was_kept {
+            released.kept = kept;
+        }
     }
     check_kept(bucket, clock, key).await?;
     Ok(released)

@@ -123,7 +123,10 @@ impl ChosenLeftovers {
 
     /// The marks of a key under its ID and its aliases, or that of an alias.
     pub fn key_marks(entry: &Entry) -> Vec<String> {
-        names(entry).filter(|_| entry.resource_type.starts_with("AWS::KMS::")).filter_map(key_id).map(needed_key).collect()
+        if !entry.resource_type.starts_with("AWS::KMS::") {
+            return Vec::new();
+        }
+        names(entry).filter_map(key_id).map(needed_key).collect()
     }
 
     /// The IDs and aliases of the keys that the entries need, also in other stacks.
@@ -336,7 +339,7 @@ fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own
         return Some(WhyEntryStays::new(Code::Guardrail, format!("the parameter DenyTypes matches {denied}")));
     }
     let has_rights = run.target.is_some() || guardrails.extended_rights;
-    if let Some(action) = ebb_catalog::extended_rights::needed_by(&row.resource_type).filter(|_| !has_rights) {
+    if !has_rights && let Some(action) = ebb_catalog::extended_rights::needed_by(&row.resource_type) {
         return Some(WhyEntryStays::new(
             Code::Guardrail,
             format!("its delete needs {action}, which the parameter ExtendedRights grants"),

@@ -37,8 +37,8 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
         let needed = staying.into_iter().map(|stay| stay.node).filter(|other| whole_of(*other) != Some(n));
         let needed = needed.filter_map(|other| plain_id(&nodes[other].row));
         let has_data = !row.resource_type.starts_with("AWS::IAM::") && !ebb_catalog::is_custom_resource(&row.resource_type);
-        let keys =
-            keys_named_by(row, &key_aliases).into_iter().filter(|_| has_data).chain(record.traces.earlier_keys.keys_for(row));
+        let named_keys = if has_data { keys_named_by(row, &key_aliases) } else { BTreeSet::new() };
+        let keys = named_keys.into_iter().chain(record.traces.earlier_keys.keys_for(row));
         let aliases = if is_kms_key(&row.resource_type) { own_keys(graph) } else { Vec::new() };
         let aliases = aliases.into_iter().filter(|(key, name)| key.id == *id && name.starts_with("alias/"));
         let is_by_policy = record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));

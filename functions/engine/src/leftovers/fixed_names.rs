@@ -27,7 +27,10 @@ const MAX_NAMED: usize = 3;
 
 /// Whether the next deployment of `stack` fails while this resource exists. `state` is that of the stack.
 pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
-    let Some(id) = row.physical_id.as_deref().filter(|_| has_unique_name(&row.resource_type)) else { return false };
+    let Some(id) = row.physical_id.as_deref() else { return false };
+    if !has_unique_name(&row.resource_type) {
+        return false;
+    }
     // The template does not ask for the name of a replaced resource any more.
     if row.is_nested_stack() || row.origin() == Some(Origin::Superseded) {
         return false;

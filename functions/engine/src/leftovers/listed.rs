@@ -141,11 +141,16 @@ impl RunRecord {
 
     /// The option that would delete this leftover, if it stays only because the request lacks that.
     pub fn option_that_deletes(&self, id: &str) -> Option<&'static str> {
-        let entry = self.traces.listed.entries.get(id).filter(|_| !self.traces.listed.stay_anyway.contains(id))?;
-        let entry = entry.after_confirmation(&self.run);
+        if self.traces.listed.stay_anyway.contains(id) {
+            return None;
+        }
+        let entry = self.traces.listed.entries.get(id)?.after_confirmation(&self.run);
         let is_due = entry.too_young(&self.run).is_none() && entry.never().is_none();
         let is_barred = self.resources.get(id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained));
-        let option = entry.missing_option(&self.run).filter(|_| is_due && is_barred)?;
+        if !is_due || !is_barred {
+            return None;
+        }
+        let option = entry.missing_option(&self.run)?;
         (self.run.may_offer(option) && self.run.allows(RequestOption::DeleteData)).then_some(option)
     }
 

@@ -136,7 +136,10 @@ impl Entry {
     /// Why it needs attention. A choice or a use that came after the note ends that.
     pub fn stuck(&self) -> Option<&Stuck> {
         let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
-        self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty() && !self.is_routine())
+        if is_chosen || !self.notes.used_by.is_empty() || self.is_routine() {
+            return None;
+        }
+        self.notes.stuck.as_ref()
     }
 }
 

@@ -186,7 +186,10 @@ impl ResourceAddress {
 
 /// The attributes of a custom resource are the answer of its handler, which can be a secret.
 fn own_arn(row: &Row) -> Option<String> {
-    let arn = row.attributes.get("Arn")?.as_str().filter(|_| !is_custom_resource(&row.resource_type))?;
+    if is_custom_resource(&row.resource_type) {
+        return None;
+    }
+    let arn = row.attributes.get("Arn")?.as_str()?;
     (Arn::parse(arn).is_some() && !is_masked(arn)).then(|| text::display(arn))
 }
 

@@ -183,7 +183,7 @@ fn is_in_aws(resource_type: &str) -> bool {
 }
 
 fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical_id: &str, why: &str) -> Entry {
-    let arn = record.traces.arns.get(id).map(String::as_str).filter(|_| kind == Kind::Retained);
+    let arn = if kind == Kind::Retained { record.traces.arns.get(id).map(String::as_str) } else { None };
     let noted = record.traces.facts.get(id).cloned().unwrap_or_default();
     let noted = Facts { marks: record.traces.marks.get(id).cloned().unwrap_or_default(), ..noted };
     let of = record.resources.get(id);
@@ -201,11 +201,15 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
     };
     facts.takes_name = (kind == Kind::Retained).then(|| record.traces.fixed_names.contains(id));
-    if let Some(created) = record.traces.created_in_vain.as_ref().filter(|_| matches!(kind, Kind::Retained | Kind::FinalSnapshot))
+    if matches!(kind, Kind::Retained | Kind::FinalSnapshot)
+        && let Some(created) = &record.traces.created_in_vain
     {
         facts.undeployed = Some(if created.contains(id) { Undeployed::CreatedInVain } else { Undeployed::Recorded });
     }
-    if let Some((row, days)) = of.zip(record.traces.waiting_days.get(id)).filter(|_| kind == Kind::PendingDeletion) {
+    if kind == Kind::PendingDeletion
+        && let Some(row) = of
+        && let Some(days) = record.traces.waiting_days.get(id)
+    {
         facts.aws_deletes_at = Some(row.started_at.max(record.started_at) + days * DAY);
     }
     let construct_path = of.and_then(|row| row.construct_path.as_deref()).map(text::display);

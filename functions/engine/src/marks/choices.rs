@@ -68,7 +68,10 @@ pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: imp
     for Node { id, row, fate, .. } in graph.nodes() {
         let is_chosen =
             matches!(fate, Fate::Retain(Retention::Marked(_))) && (row.has_data() || row.is_nested_stack()) && !is_needed(id);
-        let Some(resource) = record.resources.get_mut(id).filter(|_| is_chosen) else { continue };
+        if !is_chosen {
+            continue;
+        }
+        let Some(resource) = record.resources.get_mut(id) else { continue };
         if !Fate::recorded(row).is_retained() {
             resource.foreseen.offer = Some(Offer::Confirm);
         } else if record.run.allows(RequestOption::DeleteRetained) {

@@ -84,7 +84,10 @@ pub fn key_of(row: &Row) -> Option<&str> {
 
 /// The ID of a key, or the name of an alias.
 pub fn key_name(row: &Row) -> Option<&str> {
-    key_id(row.physical_id.as_deref().filter(|_| row.resource_type.starts_with("AWS::KMS::"))?)
+    if !row.resource_type.starts_with("AWS::KMS::") {
+        return None;
+    }
+    key_id(row.physical_id.as_deref()?)
 }
 
 /// The mark under the ID of a key, if that ends with the key. The replicas of a multi-Region key share theirs.

@@ -81,7 +81,9 @@ impl Spared {
             needs.retain(|holder| {
                 !own.find(holder).is_some_and(|by| Fate::from_record(run, &nodes[by].stack, &nodes[by].row).is_deleted())
             });
-            if let Some(holder) = choice.or(needs.first().copied()).filter(|_| released.contains(&n)) {
+            if released.contains(&n)
+                && let Some(holder) = choice.or(needs.first().copied())
+            {
                 spared.released.insert(node.id.clone(), with_way_out(holder, &path, run));
             }
         }

@@ -35,7 +35,10 @@ pub(crate) async fn has_ended(
     let listed: Vec<(&StackKey, &Entry)> =
         all.filter(|(key, entry)| holder.compare(&Known::from_entry(entry, &key.region)) == Sameness::Same).collect();
     let is_due = |entry: &Entry| run.options.only_leftovers.is_some_and(|only| only.takes(entry.left_at));
-    let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
+    let Some((key, entry)) = listed.first() else { return Ok(false) };
+    if !listed.iter().all(|(_, entry)| is_due(entry)) {
+        return Ok(false);
+    }
     let nodes = [Node::new(&key.stack, entry.row())];
     let claims = Claims::from_nodes(&nodes, &key.region, &BTreeSet::new());
     // Ebb cannot read a state under a denied prefix. Such a state counts as a user only if Ebb has once seen it use this

@@ -88,8 +88,10 @@ fn entries_for_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<M
 
 fn entries_for_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     let needs = adopted_needs(record, graph).into_iter().map(|need| {
-        let of_key = key_name(&need.marked.row).filter(|_| ebb_catalog::is_kms_key(&need.marked.row.resource_type));
-        let path = of_key.map_or_else(|| retained::key_of(&record.run, need.marked), needed_key);
+        let path = match key_name(&need.marked.row) {
+            Some(key_id) if ebb_catalog::is_kms_key(&need.marked.row.resource_type) => needed_key(key_id),
+            _ => retained::key_of(&record.run, need.marked),
+        };
         MarkEntry { id: need.adopted.to_owned(), path, holder: need.holder }
     });
     let mut entries: Vec<MarkEntry> = needs.collect();

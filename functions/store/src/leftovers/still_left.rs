@@ -96,7 +96,8 @@ async fn recorded_in(
 
 /// The resource of an entry. A log group is also in use again if its function, project or API is.
 fn meant(entry: &Entry, region: &str) -> Vec<Identity> {
-    let owner = LogOwner::from_group_name(&entry.physical_id).filter(|_| entry.resource_type == LOG_GROUP).map(LogOwner::row);
+    let owner =
+        if entry.resource_type == LOG_GROUP { LogOwner::from_group_name(&entry.physical_id).map(LogOwner::row) } else { None };
     let own = (entry.kind != Kind::PendingDeletion).then(|| entry.row());
     own.into_iter().chain(owner).flat_map(|row| identities(&row, region)).collect()
 }

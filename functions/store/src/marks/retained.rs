@@ -34,8 +34,9 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, g
         }
         let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
         // The aliases of a key may be deleted before the next run, and the way to their marks with them.
-        let of_key = rule::key_of(&node.row).filter(|_| ebb_catalog::is_kms_key(&node.row.resource_type));
-        if let Some(key_id) = of_key {
+        if ebb_catalog::is_kms_key(&node.row.resource_type)
+            && let Some(key_id) = rule::key_of(&node.row)
+        {
             for by_name in key_marks(graph, node) {
                 let found = marks::holders(bucket, &by_name).await?.into_iter();
                 holders.extend(found.filter(|holder| holder.needs_key(key_id, &run.region)).map(Holder::behind_alias));
@@ -200,12 +201,15 @@ pub(crate) async fn read_among(
 /// needed.
 pub async fn end_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, graph: &Graph) -> Result<()> {
     let run = &record.run;
+    if run.dry_run {
+        return Ok(());
+    }
     let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
     let may_be_marked = |node: &&Node| {
         let has_waited = record.traces.listed.holds.values().any(|needed| needed.contains(&node.id));
         has_waited || record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id)
     };
-    let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
+    let ends = graph.nodes().iter().filter(may_be_marked).filter(is_deleted).map(|node| async move {
         let is_over = |holder: &Holder| choices::ends_with_delete(holder, record, node);
         for path in keys_of(run, node).into_iter().chain(own_key_mark(&node.row)) {
             marks::change(bucket, clock, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
@@ -218,7 +222,7 @@ pub async fn end_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRe
     }
     // An earlier run may have retained the database. Its final snapshot has an entry of its own in the mark.
     let mut deleted: BTreeMap<String, Vec<&Node>> = BTreeMap::new();
-    for (node, key) in keys_of_deleted_databases(record, graph).into_iter().filter(|_| !run.dry_run) {
+    for (node, key) in keys_of_deleted_databases(record, graph) {
         for path in [needed_key(key), mark_of_key(&run.region, key)] {
             deleted.entry(path).or_default().push(node);
         }
@@ -247,12 +251,12 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: fn(&str, &str) -> 
     let service = row.resource_type.rsplit_once("::").map_or(&*row.resource_type, |(service, _)| service);
     // A handler can choose any id, and cdkd makes up that of a nested stack.
     let has_own_id = !ebb_catalog::is_custom_resource(&row.resource_type) && !row.is_nested_stack();
-    match row.address().ok().filter(|_| has_own_id).map(|id| spelling(&row.resource_type, id)) {
-        Some(physical_id) if ebb_catalog::is_global(&row.resource_type) => {
-            retained_mark("global", &format!("{service}\n{physical_id}"))
-        }
-        Some(physical_id) => retained_mark(&run.region, &format!("{service}\n{physical_id}")),
-        None => key_by_id(run, id),
+    if has_own_id && let Ok(address) = row.address() {
+        let physical_id = spelling(&row.resource_type, address);
+        let region = if ebb_catalog::is_global(&row.resource_type) { "global" } else { run.region.as_str() };
+        retained_mark(region, &format!("{service}\n{physical_id}"))
+    } else {
+        key_by_id(run, id)
     }
 }
 

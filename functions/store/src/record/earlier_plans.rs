@@ -14,7 +14,10 @@ use crate::try_at_once;
 
 /// The newest of these plans for each other stack, unless its teardown would be refused. A teardown has none.
 pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Vec<RunRecord>> {
-    let mut open: BTreeSet<String> = run.after_plans.iter().filter(|_| run.dry_run).cloned().collect();
+    if !run.dry_run {
+        return Ok(Vec::new());
+    }
+    let mut open: BTreeSet<String> = run.after_plans.iter().cloned().collect();
     let (mut named, mut plans) = (BTreeSet::new(), Vec::new());
     while !open.is_empty() {
         let reads: Vec<_> = open.iter().map(|name| read_one(bucket, run, name)).collect();

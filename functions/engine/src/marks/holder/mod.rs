@@ -216,7 +216,10 @@ impl Holder {
             run_id: run.run_id.clone(),
             resource_type: row.shown_type(),
             // The ID of a custom resource can be a secret.
-            physical_id: row.address().ok().filter(|_| !hashes(row, "").is_empty()).map(text::display).unwrap_or_default(),
+            physical_id: match row.address() {
+                Ok(address) if !hashes(row, "").is_empty() => text::display(address),
+                _ => String::new(),
+            },
             provisioned_by: row.provisioned_by,
             identities: hashes(row, &run.region),
             unique_id: unique_id(row).map(text::display),
@@ -245,7 +248,7 @@ impl Holder {
             HolderKind::Dependent => true,
             HolderKind::Request | HolderKind::Dismissal | HolderKind::Lasting => false,
         };
-        self.addressed().filter(|_| ends_with_it && self.region == region)
+        if ends_with_it && self.region == region { self.addressed() } else { None }
     }
 
     /// Whether it may be the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.

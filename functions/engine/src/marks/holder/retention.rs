@@ -40,7 +40,7 @@ impl Holder {
 
     /// The stack that has retained `data`, if this entry says so.
     pub(crate) fn retainer_of(&self, data: &Known<'_>) -> Option<StackKey> {
-        self.stack().filter(|_| self.is_retention() && self.known().compare(data) != Sameness::Different)
+        if self.is_retention() && self.known().compare(data) != Sameness::Different { self.stack() } else { None }
     }
 }
 

@@ -12,7 +12,8 @@ const OPERATION: &str = "ListObjectsV2";
 impl Pages for S3Bucket {
     async fn page(&self, prefix: &str, after: Option<&str>, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
         let call = self.client.list_objects_v2().bucket(&self.name).expected_bucket_owner(&self.owner).prefix(prefix);
-        let call = call.set_start_after(after.filter(|_| next.is_none()).map(str::to_owned));
+        let start_after = if next.is_none() { after } else { None };
+        let call = call.set_start_after(start_after.map(str::to_owned));
         let call = call.set_continuation_token(next.map(str::to_owned)).max_keys(limit.clamp(1, MOST_KEYS) as i32);
         let answer = call.encoding_type(EncodingType::Url).send().await.map_err(|error| error_of(OPERATION, prefix, &error))?;
         let encoded = answer.encoding_type() == Some(&EncodingType::Url);
@@ -40,8 +41,8 @@ impl Pages for S3Bucket {
         let mut next: Option<String> = None;
         loop {
             let call = self.client.list_objects_v2().bucket(&self.name).expected_bucket_owner(&self.owner).delimiter("/");
-            let call =
-                call.set_prefix(prefix.map(str::to_owned)).set_start_after(after.filter(|_| next.is_none()).map(str::to_owned));
+            let start_after = if next.is_none() { after } else { None };
+            let call = call.set_prefix(prefix.map(str::to_owned)).set_start_after(start_after.map(str::to_owned));
             let call = call.set_continuation_token(next.clone()).encoding_type(EncodingType::Url);
             let answer = call.send().await.map_err(|error| error_of(OPERATION, &self.name, &error))?;
             let encoded = answer.encoding_type() == Some(&EncodingType::Url);

@@ -53,7 +53,10 @@ impl<'a> StoredLists<'a> {
     /// Returns whether it has the list now.
     pub(super) fn add(&mut self, key: &str, etag: &str, text: &'a [u8]) -> bool {
         let bytes = self.bytes + key.len() + etag.len() + text.len() + BYTES_AROUND_A_LIST;
-        let Some(list) = serde_json::from_slice(text).ok().filter(|_| bytes <= MOST_BYTES) else { return false };
+        if bytes > MOST_BYTES {
+            return false;
+        }
+        let Ok(list) = serde_json::from_slice(text) else { return false };
         self.lists.insert(key.to_owned(), IndexedList { etag: etag.to_owned(), checksum: checksum(etag, list), list });
         self.bytes = bytes;
         true

@@ -300,10 +300,12 @@ impl Holder {
     /// that its ID alone does not address, such as the stage of an API.
     pub(super) fn addressed(&self) -> Option<Row> {
         let mut row = self.row();
-        let unique_id = ebb_catalog::unique_ids::attribute(&self.resource_type)
-            .zip(self.unique_id.as_deref())
-            .filter(|_| self.leaves_copies());
-        row.attributes.extend(unique_id.map(|(attribute, id)| (attribute.to_owned(), id.into())));
+        if self.leaves_copies()
+            && let Some(attribute) = ebb_catalog::unique_ids::attribute(&self.resource_type)
+            && let Some(id) = self.unique_id.as_deref()
+        {
+            row.attributes.insert(attribute.to_owned(), id.into());
+        }
         (!self.identities.is_empty() && self.identities == identity_hashes(&row, &self.region)).then_some(row)
     }
 
@@ -367,7 +369,7 @@ impl Holder {
                 return self.leaves_copies().then(|| Question { rows, copies_of: self.addressed() });
             }
         }?;
-        let copies_of = rows.last().filter(|_| self.may_have_backups()).map(|(_, row)| row.clone());
+        let copies_of = if self.may_have_backups() { rows.last().map(|(_, row)| row.clone()) } else { None };
         Some(Question { rows, copies_of })
     }
 

@@ -45,7 +45,10 @@ pub(super) async fn list(pages: &impl Pages, prefix: &str, limit: usize) -> Resu
 async fn borders(pages: &impl Pages, prefix: &str, first: &[String]) -> Vec<String> {
     let mut seen: Vec<&str> = first.iter().filter_map(|key| key.strip_prefix(prefix)?.split('/').next()).collect();
     seen.dedup();
-    let Some(last) = first.last().filter(|_| seen.len() * LEAST_IN_A_FOLDER <= first.len()) else { return Vec::new() };
+    if seen.len() * LEAST_IN_A_FOLDER > first.len() {
+        return Vec::new();
+    }
+    let Some(last) = first.last() else { return Vec::new() };
     // Without them, there is one range.
     let mut folders = pages.folders(Some(prefix), Some(last)).await.unwrap_or_default();
     folders.retain(|folder| folder > last);
