@@ -66,15 +66,15 @@ impl ChosenLeftovers {
         let listed = &self.listed;
         let mut holds = listed.holds.clone();
         for (id, entry) in &listed.entries {
-            let is_held = |(other, of): &(&String, &Entry)| {
+            let is_held = |(other_id, other): &(&String, &Entry)| {
                 let is_needed =
-                    entry.row_name().is_none() && !of.is_copy() && names(of).any(|name| entry.facts.needs.contains(name));
+                    entry.row_name().is_none() && !other.is_copy() && names(other).any(|name| entry.facts.needs.contains(name));
                 // AWS can never say that a begun create has made nothing, so a person does.
-                let is_waived = entry.is_begun_create() && (entry.dismissed || of.are_needs_overridden(run));
-                *other != id && is_needed && !is_waived || listed.is_part(other, id) || listed.is_part(id, other)
+                let is_waived = entry.is_begun_create() && (entry.dismissed || other.are_needs_overridden(run));
+                *other_id != id && is_needed && !is_waived || listed.is_part(other_id, id) || listed.is_part(id, other_id)
             };
-            for (other, _) in listed.entries.iter().filter(is_held) {
-                holds.entry(id.clone()).or_default().insert(other.clone());
+            for (other_id, _) in listed.entries.iter().filter(is_held) {
+                holds.entry(id.clone()).or_default().insert(other_id.clone());
             }
         }
         self.listed.holds = holds;
@@ -151,11 +151,11 @@ impl ChosenLeftovers {
         }
         for holder in Marked::from_entry(run, &entry).needs(holders, gone) {
             let (list, mut is_listed) = (run.key(), false);
-            for (other, of) in &self.listed.entries {
-                let sameness = holder.compare_entry(of, &list);
+            for (other_id, other) in &self.listed.entries {
+                let sameness = holder.compare_entry(other, &list);
                 is_listed |= sameness == Sameness::Same;
-                if sameness != Sameness::Different && other != id {
-                    self.listed.holds.entry(other.clone()).or_default().insert(id.to_owned());
+                if sameness != Sameness::Different && other_id != id {
+                    self.listed.holds.entry(other_id.clone()).or_default().insert(id.to_owned());
                 }
             }
             if !is_listed {
@@ -169,8 +169,9 @@ impl ChosenLeftovers {
 
     /// Applies the `retained.json` of `stack`. `None` is a file that Ebb cannot read, and so cannot change.
     pub fn add_retained_file(&mut self, run: &Run, stack: &str, file: Option<&RetainedFile>) {
-        let of_stack = self.listed.entries.iter().filter(|(_, entry)| entry.kind == Kind::Retained && entry.origin().0 == stack);
-        for (id, entry) in Vec::from_iter(of_stack.map(|(id, entry)| (id.clone(), entry.clone()))) {
+        let stack_entries =
+            self.listed.entries.iter().filter(|(_, entry)| entry.kind == Kind::Retained && entry.origin().0 == stack);
+        for (id, entry) in Vec::from_iter(stack_entries.map(|(id, entry)| (id.clone(), entry.clone()))) {
             let Some(file) = file else {
                 let path = run.key().sibling(stack).retained();
                 self.retain(
@@ -199,20 +200,20 @@ impl ChosenLeftovers {
 
     /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides. But about
     /// a log group, the stack that has recorded it decides, and not one that has only written to it.
-    pub fn add_list(&mut self, run: &Run, of: &StackRef, list: &List) {
+    pub fn add_list(&mut self, run: &Run, other_stack: &StackRef, list: &List) {
         let mut bars = Vec::new();
-        let mut of_writers = Vec::new();
+        let mut writer_bars = Vec::new();
         let own =
             Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::from_entry(entry, &run.region))));
         for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
             // A history says only that the stack had it at some time.
             let is_from_events = other.kind == Kind::Orphan && other.saved_row.is_none();
-            let known = Known::from_entry(other, &of.region);
+            let known = Known::from_entry(other, &other_stack.region);
             let may_be_it = own
                 .iter()
                 .filter(|(_, entry, own)| own.compare_names(&known) != Sameness::Different && entry.key() != other.key());
             for &(id, entry, _) in may_be_it {
-                let place = format!("{} in {}", of.stack, of.region);
+                let place = format!("{} in {}", other_stack.stack, other_stack.region);
                 let is_chosen = other.has_choice_without_mark() && !entry.has_other_unique_id(other);
                 if is_chosen && entry.is_confirmed_by(run) {
                     self.overridden.insert(id.clone());
@@ -222,7 +223,7 @@ impl ChosenLeftovers {
                     bars.push((id.clone(), WhyEntryStays::new(Code::RetainedByRequest, why)));
                 } else if entry.is_of_writer() && other.is_recorded_log_group() {
                     let why = format!("{place} has recorded it, so Ebb deletes it only as a leftover of that stack");
-                    of_writers.push((id.clone(), WhyEntryStays::new(Code::StillNeeded, why)));
+                    writer_bars.push((id.clone(), WhyEntryStays::new(Code::StillNeeded, why)));
                 } else if entry.is_recorded_log_group() && other.is_of_writer() {
                     // The time to undo counts from the last writer.
                     if let Some(why) = other.too_young(run) {
@@ -248,7 +249,7 @@ impl ChosenLeftovers {
                 }
             }
         }
-        for (id, bar) in of_writers {
+        for (id, bar) in writer_bars {
             // A reason that advises a flag or a confirmation would mislead.
             if self.bars.get(&id).is_some_and(|known| known.code == Code::Retained) {
                 self.bars.remove(&id);
@@ -348,7 +349,7 @@ fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own
     if entry.kind == Kind::LogGroup && list.retained_logs.contains(&entry.physical_id) {
         return Some(WhyEntryStays::new(Code::Retained, "a resource that an earlier teardown removed from the state retains it"));
     }
-    let of_stack =
+    let stack_guardrail =
         guardrails.check_stack(entry.origin().0).err().map(|refusal| WhyEntryStays::new(Code::Guardrail, refusal.message));
-    of_stack.or_else(|| own.reason(&row).map(|why| WhyEntryStays::new(Code::OwnResource, why)))
+    stack_guardrail.or_else(|| own.reason(&row).map(|why| WhyEntryStays::new(Code::OwnResource, why)))
 }

@@ -97,7 +97,7 @@ pub enum Undeployed {
     Recorded,
 }
 
-/// What addresses a resource besides its physical ID, and shows that it is still the same one.
+/// What addresses a resource in addition to its physical ID, and shows that it is still the same one.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]

@@ -15,9 +15,9 @@ pub fn graph(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> Result<Graph>
     for (n, entry) in entries.iter().enumerate() {
         // Inside one state, the recorded dependencies and the rules of the types give the order.
         let is_elsewhere = |&other: &usize| {
-            let of = entries[other];
-            let has_no_dependencies = entry.row_name().is_none() || entry.facts.was_candidate || of.facts.was_candidate;
-            has_no_dependencies || (&of.run_id, of.origin().0) != (&entry.run_id, entry.origin().0)
+            let other_entry = entries[other];
+            let has_no_dependencies = entry.row_name().is_none() || entry.facts.was_candidate || other_entry.facts.was_candidate;
+            has_no_dependencies || (&other_entry.run_id, other_entry.origin().0) != (&entry.run_id, entry.origin().0)
         };
         let needed = if entry.is_copy() { links.from(n, Link::OptionGroup) } else { links.all_needed(n) };
         named.extend(needed.into_iter().filter(is_elsewhere).map(|other| (n, other)));

@@ -29,13 +29,13 @@ fn page(resource_type: &str) -> Option<&'static str> {
     })
 }
 
-/// `arn` is the one that the state records beside the physical ID.
+/// `arn` is the one that the state records in addition to the physical ID.
 pub(super) fn resource_link(run: &Run, resource_type: &str, id: &str, arn: Option<&str>) -> Option<String> {
     if id.is_empty() || is_masked(id) || is_custom_resource(resource_type) || resource_type == "AWS::CloudFormation::Stack" {
         return None;
     }
-    let of_id = Arn::parse(id);
-    match (resource_type, page(resource_type), of_id) {
+    let id_as_arn = Arn::parse(id);
+    match (resource_type, page(resource_type), id_as_arn) {
         ("AWS::Logs::LogGroup", ..) => {
             let name = id.split_once(":log-group:").map_or(id, |(_, name)| name.trim_end_matches(":*"));
             // The console decodes this part twice.

@@ -105,7 +105,7 @@ impl LeftoversOfRun {
         let (mut found, mut next) = (BTreeSet::new(), vec![id]);
         while let Some(whole) = next.pop() {
             if found.insert(whole) {
-                next.extend(self.wholes.iter().filter(|(_, of)| of.id == whole).map(|(part, _)| part.as_str()));
+                next.extend(self.wholes.iter().filter(|(_, its_whole)| its_whole.id == whole).map(|(part, _)| part.as_str()));
             }
         }
         found
@@ -113,7 +113,8 @@ impl LeftoversOfRun {
 
     /// Whether the entry `part` has no row, and says that it configures the entry `whole`.
     pub(crate) fn is_part(&self, part: &str, whole: &str) -> bool {
-        let both = self.entries.get(part).zip(self.entries.get(whole)).filter(|(of, _)| part != whole && of.row_name().is_none());
+        let both =
+            self.entries.get(part).zip(self.entries.get(whole)).filter(|(entry, _)| part != whole && entry.row_name().is_none());
         both.is_some_and(|(part, whole)| whole.facts.part_of.is_none() && part.facts.part_of.as_ref() == Some(&whole.physical_id))
     }
 }

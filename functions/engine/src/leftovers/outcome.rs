@@ -32,8 +32,10 @@ impl Outcome {
         if !is_due || record.traces.listed.deferred.contains(id) || !row.status.is_settled() || record.is_leftover_gone(id) {
             return None;
         }
-        let data_in = record.traces.key_uses.get(id).map(|of| &of.services() - &entry.notes.data_in).unwrap_or_default();
-        let needs_aliases = !entry.notes.needs_aliases && record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases);
+        let data_in =
+            record.traces.key_uses.get(id).map(|key_use| &key_use.services() - &entry.notes.data_in).unwrap_or_default();
+        let needs_aliases =
+            !entry.notes.needs_aliases && record.traces.key_uses.get(id).is_some_and(|key_use| key_use.needs_aliases);
         let outcome = match row.is_retained() {
             true => Outcome {
                 refused_by_aws: refused_by_aws(record, row, entry),

@@ -56,7 +56,7 @@ impl Update {
         if run.is_of_leftovers() {
             return Update::after_run_for_leftovers(record);
         }
-        let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
+        let resource_entries = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
         let orphans = traces.other_orphans().filter(|orphan| record.is_state_removed(&orphan.id));
         let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
         let candidates = traces.candidates.iter().filter(|candidate| candidate.has_entry() && record.takes_effect());
@@ -72,7 +72,7 @@ impl Update {
         let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_what_retains_it(record));
         Update {
             run_id: run.run_id.clone(),
-            left: of_resources.flatten().chain(orphans).chain(log_groups(record)).collect(),
+            left: resource_entries.flatten().chain(orphans).chain(log_groups(record)).collect(),
             deleted: deleted.map(address).collect(),
             retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
             tried_creates: if ends_stack { traces.tried_creates.clone() } else { Vec::new() },
@@ -165,7 +165,9 @@ impl Update {
 
     /// Only the entry of its whole can end such a part of an earlier life, and this run removes or replaces that entry.
     fn ends_part(&self, part: &Entry) -> bool {
-        let has_deleted = |of: &str, id: &str| self.deleted.iter().any(|it| it.resource_type == of && it.physical_id == id);
+        let has_deleted = |resource_type: &str, id: &str| {
+            self.deleted.iter().any(|it| it.resource_type == resource_type && it.physical_id == id)
+        };
         if ebb_catalog::parts::is_item_of_pool(&part.resource_type) {
             return part.physical_id.split_once('|').is_some_and(|(pool, _)| has_deleted("AWS::Cognito::UserPool", pool));
         }
@@ -186,9 +188,9 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
     let arn = if kind == Kind::Retained { record.traces.arns.get(id).map(String::as_str) } else { None };
     let noted = record.traces.facts.get(id).cloned().unwrap_or_default();
     let noted = Facts { marks: record.traces.marks.get(id).cloned().unwrap_or_default(), ..noted };
-    let of = record.resources.get(id);
-    let is = |code| of.is_some_and(|row| row.has_reason(code));
-    let copy = Facts { needs: noted.needs.clone(), copy_of: of.map(|row| row.physical_id.clone()), ..Facts::default() };
+    let resource = record.resources.get(id);
+    let is = |code| resource.is_some_and(|row| row.has_reason(code));
+    let copy = Facts { needs: noted.needs.clone(), copy_of: resource.map(|row| row.physical_id.clone()), ..Facts::default() };
     let (cause, mut facts) = match kind {
         Kind::Retained if is(Code::Retained) => (LeftBy::DeletionPolicy, noted),
         Kind::Retained if is(Code::RetainedByRequest) => (LeftBy::RetainResources, noted),
@@ -207,12 +209,12 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         facts.undeployed = Some(if created.contains(id) { Undeployed::CreatedInVain } else { Undeployed::Recorded });
     }
     if kind == Kind::PendingDeletion
-        && let Some(row) = of
+        && let Some(row) = resource
         && let Some(days) = record.traces.waiting_days.get(id)
     {
         facts.aws_deletes_at = Some(row.started_at.max(record.started_at) + days * DAY);
     }
-    let construct_path = of.and_then(|row| row.construct_path.as_deref()).map(text::display);
+    let construct_path = resource.and_then(|row| row.construct_path.as_deref()).map(text::display);
     Entry {
         kind,
         cause: Some(cause),
@@ -235,7 +237,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         has_dismissal_mark: false,
         notes: Notes {
             data_in: record.traces.key_uses.get(id).map(KeyUse::services).unwrap_or_default(),
-            needs_aliases: record.traces.key_uses.get(id).is_some_and(|of| of.needs_aliases),
+            needs_aliases: record.traces.key_uses.get(id).is_some_and(|key_use| key_use.needs_aliases),
             ..Notes::default()
         },
         saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
@@ -288,20 +290,20 @@ fn entry_for_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
 
 /// A resource that is still in AWS although no state records it any more.
 fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
-    let of = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
+    let new_entry = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
     match row.status {
         // The other stack's state is the trace of a shared resource.
         Status::Retained
             if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
         {
-            let mut left = of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
+            let mut left = new_entry(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
             if matches!(row.preflight_result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
                 (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
             }
             Some(left)
         }
         Status::Deleted if ebb_catalog::is_kms_key(&row.resource_type) && !row.already => {
-            of(Kind::PendingDeletion, &super::why_key_waits(&record.run))
+            new_entry(Kind::PendingDeletion, &super::why_key_waits(&record.run))
         }
         _ => None,
     }
@@ -325,13 +327,14 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
         }
         _ => None,
     };
-    let of = |kind, name: &str, why: &str| entry(record, kind, id, &row.resource_type, name, why);
-    let of_snapshot = |name: &str| of(Kind::FinalSnapshot, name, &format!("the final snapshot of {}", row.physical_id));
+    let new_entry = |kind, name: &str, why: &str| entry(record, kind, id, &row.resource_type, name, why);
+    let snapshot_entry = |name: &str| new_entry(Kind::FinalSnapshot, name, &format!("the final snapshot of {}", row.physical_id));
     match snapshot {
-        Some(FinalSnapshot { name, unverified }) => Some(Entry { unverified, ..of_snapshot(&name) }),
-        None if row.status == Status::Deleted && record.traces.backups.contains(id) => {
-            Some(Entry { unverified: true, ..of(Kind::Backups, &row.physical_id, "AWS retains backups of it after its delete") })
-        }
+        Some(FinalSnapshot { name, unverified }) => Some(Entry { unverified, ..snapshot_entry(&name) }),
+        None if row.status == Status::Deleted && record.traces.backups.contains(id) => Some(Entry {
+            unverified: true,
+            ..new_entry(Kind::Backups, &row.physical_id, "AWS retains backups of it after its delete")
+        }),
         None => None,
     }
 }

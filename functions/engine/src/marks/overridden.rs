@@ -43,9 +43,9 @@ pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
 pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, holders: &[Holder], gone: &Gone) {
     let run = &record.run;
     let own = OwnHolders::among(graph.nodes(), &run.region);
-    let ends_need = |of: &Node| {
-        let leaves_copy = is_needed_by_copies(node) && why_copy_stays(run, of).is_some();
-        record.resources.get(&of.id).is_some_and(ResourceRecord::would_be_deleted) && !leaves_copy
+    let ends_need = |dependent: &Node| {
+        let leaves_copy = is_needed_by_copies(node) && why_copy_stays(run, dependent).is_some();
+        record.resources.get(&dependent.id).is_some_and(ResourceRecord::would_be_deleted) && !leaves_copy
     };
     let mut needs = Marked { is_confirmed: false, ..Marked::from_node(run, node) }.needs(holders, gone);
     needs.retain(|holder| !holder.is_unread() && !own.find(holder).is_some_and(|n| ends_need(&graph.nodes()[n])));

@@ -139,7 +139,9 @@ pub(crate) async fn warn_of_confirmed(
         let paths = [key_marks(graph, node), retained::keys_of(&record.run, node)].concat();
         let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
         let mut holders = try_at_once(reads).await?.concat();
-        holders.extend(unwritten.iter().filter(|(key, _)| paths.contains(&needed_key(key))).flat_map(|(_, of)| of.clone()));
+        holders.extend(
+            unwritten.iter().filter(|(key, _)| paths.contains(&needed_key(key))).flat_map(|(_, entries)| entries.clone()),
+        );
         warn_of_overridden(record, graph, node, &holders, gone);
     }
     Ok(())

@@ -76,11 +76,11 @@ async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
 }
 
 /// Marks what the `orphans` of the run's states need in other stacks. The run's graph does not have them, so they get a graph and
-/// a record of their own. `of_stack` has the stack's own resources.
-pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, of_stack: &[Node]) -> Result<Written> {
+/// a record of their own. `stack_nodes` has the stack's own resources.
+pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>, stack_nodes: &[Node]) -> Result<Written> {
     let graph = Graph::build(orphans)?;
     let record = waves::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
-    write_entries(at, find_needs_outside(at, None, &record, &graph, of_stack).await?).await
+    write_entries(at, find_needs_outside(at, None, &record, &graph, stack_nodes).await?).await
 }
 
 /// Returns an entry for each resource that the run's survivors need in other states and lists, and writes nothing. It also
@@ -99,10 +99,10 @@ async fn find_needs_outside(
     others: Option<&Others>,
     record: &RunRecord,
     graph: &Graph,
-    of_stack: &[Node],
+    stack_nodes: &[Node],
 ) -> Result<Vec<MarkEntry>> {
-    let mut needs = in_other_stacks(at, others, record, Outside::from_record(record, graph), of_stack).await?;
-    for need in in_other_stacks(at, others, record, Outside::if_dismissed(record, graph), of_stack).await? {
+    let mut needs = in_other_stacks(at, others, record, Outside::from_record(record, graph), stack_nodes).await?;
+    for need in in_other_stacks(at, others, record, Outside::if_dismissed(record, graph), stack_nodes).await? {
         needs.push(MarkEntry { holder: need.holder.if_dismissed(), ..need });
     }
     for (node, holder) in needs_inside(record, graph) {
@@ -122,7 +122,7 @@ async fn in_other_stacks(
     others: Option<&Others>,
     record: &RunRecord,
     outside: Option<Outside<'_>>,
-    of_stack: &[Node],
+    stack_nodes: &[Node],
 ) -> Result<Vec<MarkEntry>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
     // A teardown has no second chance to write a mark, so it reads afresh: a state that is gone by now has left a list.
@@ -132,7 +132,7 @@ async fn in_other_stacks(
     let in_states =
         try_at_once(Vec::from_iter(states.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
     let mut lists = Vec::new();
-    if outside.may_need_a_leftover(of_stack) {
+    if outside.may_need_a_leftover(stack_nodes) {
         let all = others.lists(at).await?;
         lists.extend(all.that_may_be_needed(&outside).into_iter().map(|(key, list)| (key, Some(list))));
         lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));

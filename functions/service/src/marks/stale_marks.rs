@@ -35,8 +35,8 @@ fn stays(row: &ResourceRecord) -> bool {
 /// Returns the paths of the marks that can say that something needs the resource. For a leftover key, they come from its entry in
 /// the list, which also remembers its deleted aliases.
 fn paths(record: &RunRecord, graph: &Graph, node: &Node) -> Vec<String> {
-    let of_key = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), ChosenLeftovers::key_marks);
-    retained::keys_of(&record.run, node).into_iter().chain(of_key).collect()
+    let key_paths = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), ChosenLeftovers::key_marks);
+    retained::keys_of(&record.run, node).into_iter().chain(key_paths).collect()
 }
 
 /// Chooses the resources for which the first wave asks AWS whether the holders in their marks still exist. It chooses among those

@@ -51,16 +51,16 @@ pub(crate) async fn write(
         } else {
             // These two writes come first, because the mark that `retained::write` makes for a key copies their entries.
             Box::pin(kms_keys::add(at, graph, &[], outside_key_holders(record))).await?;
-            let of_orphans = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
+            let orphan_marks = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
             tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, clock, record, graph))?;
-            Ok::<Written, RunError>(of_orphans)
+            Ok::<Written, RunError>(orphan_marks)
         }
     };
     let key = at.run.key();
     let save = saved_rows::save(bucket, clock, &key, &at.run.run_id, &rows);
-    let (is_saved, outside, of_orphans) = tokio::try_join!(save, other_stacks::write(at, record, graph), marks)?;
+    let (is_saved, outside, orphan_marks) = tokio::try_join!(save, other_stacks::write(at, record, graph), marks)?;
     next.traces.saved_rows.extend(rows.names().map(|name| (name.to_owned(), is_saved)));
-    for (id, path) in outside.into_iter().chain(of_orphans) {
+    for (id, path) in outside.into_iter().chain(orphan_marks) {
         next.traces.marks.entry(id).or_default().insert(path);
     }
     if !is_saved {
@@ -96,10 +96,10 @@ async fn mark_for_orphans(
         let nodes = if candidate.treatment() == Treatment::Listed { &mut listed } else { &mut gone };
         nodes.extend(records.get(&candidate.name()).map(|row| candidate.node(Some(row))));
     }
-    let mut of_stack = listed.clone();
+    let mut stack_nodes = listed.clone();
     let orphans = orphaned_data(&states, listed);
     if !orphans.is_empty() {
-        of_stack.extend_from_slice(graph.nodes());
+        stack_nodes.extend_from_slice(graph.nodes());
     }
     kms_keys::add(at, graph, &orphans, orphan_key_holders(record, states.into_iter())).await?;
     let holders = orphans::key_holders(record, records);
@@ -107,5 +107,5 @@ async fn mark_for_orphans(
         // Without a record of an earlier resource, Ebb assumes the key of its replacement. So the stack's own rows count, too.
         kms_keys::add(at, graph, &[graph.nodes(), &orphans, &gone].concat(), holders).await?;
     }
-    other_stacks::write_for_orphans(at, orphans, &of_stack).await
+    other_stacks::write_for_orphans(at, orphans, &stack_nodes).await
 }

@@ -250,11 +250,11 @@ fn add_all(checks: &mut Checks<'_>) {
             folder.write("b", body).await?;
             folder.write("b.bak", body).await?;
         }
-        let beside = folder.bucket.versions(&folder.key("b.bak")).await?;
+        let backup_versions = folder.bucket.versions(&folder.key("b.bak")).await?;
         same(&purge(folder.bucket, &folder.key("b")).await, &None)?;
         same(&folder.bucket.versions(&folder.key("b")).await?.len(), &1)?;
         same(&folder.body("b").await?.as_deref(), &Some("two"))?;
-        same(&folder.bucket.versions(&folder.key("b.bak")).await?, &beside)
+        same(&folder.bucket.versions(&folder.key("b.bak")).await?, &backup_versions)
     });
     checks.add("a presigned URL contains the key and the requested lifetime", |folder| async move {
         let url = folder.bucket.presign_put(&folder.key("a"), Duration::from_secs(3600)).await?;

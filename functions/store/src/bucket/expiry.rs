@@ -8,12 +8,13 @@ use ebb_model::aws::{Expiry, ExpiryRule};
 use ebb_model::{Bucket, BucketErrorKind, Millis, Result, RunError, text};
 
 /// The folders with the marks, the lists of leftovers and the rows of these.
-const OF_SAVINGS: [&str; 4] = ["ebb/retained/", "ebb/needed-keys/", "ebb/leftovers/", "ebb/rows/"];
+const SAVING_FOLDERS: [&str; 4] = ["ebb/retained/", "ebb/needed-keys/", "ebb/leftovers/", "ebb/rows/"];
 
 /// Why a saving or a dismissal may not last, for people. `None` if it does.
 pub async fn threat_to_savings(bucket: &dyn Bucket) -> Result<Option<String>> {
-    let overlaps =
-        |rule: &ExpiryRule| OF_SAVINGS.iter().any(|folder| folder.starts_with(&rule.prefix) || rule.prefix.starts_with(folder));
+    let overlaps = |rule: &ExpiryRule| {
+        SAVING_FOLDERS.iter().any(|folder| folder.starts_with(&rule.prefix) || rule.prefix.starts_with(folder))
+    };
     threat(bucket, "what records a saving", overlaps).await
 }
 

@@ -186,8 +186,9 @@ impl Prefixes<'_> {
 
     /// Reads states of other prefixes, each prefix with its own index.
     async fn read(self, objects: Objects) -> AllStates {
-        let is_ignored =
-            |key: &str| from_journal::stack_at(key).map_or(self.ignored.covers(key), |of| self.ignored.contains(&of.prefix));
+        let is_ignored = |key: &str| {
+            from_journal::stack_at(key).map_or(self.ignored.covers(key), |stack| self.ignored.contains(&stack.prefix))
+        };
         let journals = objects.keys().filter(|key| is_journal(key) && !is_ignored(key)).cloned().collect();
         let mut by_prefix: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
         for (key, etag) in objects {

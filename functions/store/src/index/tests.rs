@@ -191,11 +191,11 @@ async fn without_a_usable_index_every_state_is_read() {
 /// An upgrade can change what a summary says, for example with a new registry. The ETags of the states stay the same.
 #[tokio::test(start_paused = true)]
 async fn after_an_upgrade_every_state_is_read_again() {
-    for (field, of_another_release) in [("rules", serde_json::json!(1)), ("source", "1".into())] {
+    for (field, other_value) in [("rules", serde_json::json!(1)), ("source", "1".into())] {
         let bucket = with_stacks(20);
         all(&StateIndex::default(), &bucket, "cdkd").await;
         let mut index: serde_json::Value = serde_json::from_slice(&bucket.memory.snapshot()[&states_index("cdkd")]).unwrap();
-        index[field] = of_another_release;
+        index[field] = other_value;
         bucket.memory.raw_put(&states_index("cdkd"), index.to_string());
         bucket.rules.requests();
         for expected in [(1, 20, 2), (1, 0, 1)] {

@@ -23,32 +23,36 @@ pub struct StillLeft<'a> {
 impl StillLeft<'_> {
     /// The open entries of these lists that no state records.
     pub async fn among(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
-        let open = |of: &StackList| {
-            Vec::from_iter(of.list.iter().flat_map(|list| list.open(now)).map(|entry| (of.stack.clone(), entry.clone())))
+        let open = |stack_list: &StackList| {
+            Vec::from_iter(
+                stack_list.list.iter().flat_map(|list| list.open(now)).map(|entry| (stack_list.stack.clone(), entry.clone())),
+            )
         };
         let mut entries: Vec<(StackRef, Entry)> = lists.iter().flat_map(open).collect();
         let Some((first, _)) = entries.first() else { return Ok(entries) };
         let StillLeft { bucket, index, prefix, ignored } = self;
         let key = StackKey::new(prefix, &first.stack, &first.region);
         let states = Prefixes { bucket, index, key: &key, ignored }.states(|_| false).await?;
-        let hashes = |of: &StackRef, entry: &Entry| {
-            Vec::from_iter(meant(entry, &of.region).iter().map(Identity::hash).chain(entry.facts.identities.iter().copied()))
+        let hashes = |stack: &StackRef, entry: &Entry| {
+            Vec::from_iter(meant(entry, &stack.region).iter().map(Identity::hash).chain(entry.facts.identities.iter().copied()))
         };
-        let wanted: HashMap<Hash, String> =
-            entries.iter().flat_map(|(of, entry)| hashes(of, entry).into_iter().map(|hash| (hash, of.region.clone()))).collect();
+        let wanted: HashMap<Hash, String> = entries
+            .iter()
+            .flat_map(|(stack, entry)| hashes(stack, entry).into_iter().map(|hash| (hash, stack.region.clone())))
+            .collect();
         let recorded = recorded_among(bucket, index, &states, &wanted).await?;
         let recorded_hashes: HashSet<Hash> = recorded.iter().map(Identity::hash).collect();
-        entries.retain(|(of, entry)| {
-            let meant = meant(entry, &of.region);
+        entries.retain(|(stack, entry)| {
+            let meant = meant(entry, &stack.region);
             // An entry has only the hash of what lies in a parent, such as the policy of a role.
             let mut in_parent =
                 entry.facts.identities.iter().filter(|hash| meant.iter().all(|identity| identity.hash() != **hash));
             !meant.iter().any(|identity| recorded.contains(identity)) && !in_parent.any(|hash| recorded_hashes.contains(hash))
         });
         let mut left = Vec::new();
-        for (of, entry) in entries {
-            if entry.kind != Kind::PendingDeletion || !self.is_rescued(&entry, &of.region, &states).await? {
-                left.push((of, entry));
+        for (stack, entry) in entries {
+            if entry.kind != Kind::PendingDeletion || !self.is_rescued(&entry, &stack.region, &states).await? {
+                left.push((stack, entry));
             }
         }
         Ok(left)

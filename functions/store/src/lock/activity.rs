@@ -84,15 +84,15 @@ mod tests {
     async fn a_run_works_while_it_waits_for_a_resource() {
         let event = |kind: &str, id: &str, minutes_ago: u64| json!({"timestamp": text::iso(T - minutes_ago * 60_000), "eventType": kind, "stackName": "S", "logicalId": id});
         let finished = json!({"timestamp": text::iso(T), "eventType": "RUN_FINISHED", "stackName": "S"});
-        let mut of_nested_stack = event("RESOURCE_SUCCEEDED", "Db", 6);
-        of_nested_stack["stackName"] = json!("S~N");
+        let mut nested_event = event("RESOURCE_SUCCEEDED", "Db", 6);
+        nested_event["stackName"] = json!("S~N");
         for (events, active) in [
             (vec![], false),
             (vec![event("RESOURCE_STARTED", "Db", 59)], true),
             (vec![event("RESOURCE_STARTED", "Db", 61)], false),
             (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_SUCCEEDED", "Db", 6)], false),
             (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_SUCCEEDED", "Db", 1)], true),
-            (vec![event("RESOURCE_STARTED", "Db", 9), of_nested_stack], true),
+            (vec![event("RESOURCE_STARTED", "Db", 9), nested_event], true),
             (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_FAILED", "Queue", 6)], true),
             (vec![event("RESOURCE_STARTED", "Db", 9), finished.clone()], false),
         ] {

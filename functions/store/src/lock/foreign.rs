@@ -18,10 +18,10 @@ pub async fn in_the_way(
     run: &Run,
 ) -> Result<Option<(StackKey, Contention)>, BucketError> {
     let root = run.key();
-    let (of_parent, of_root, mut nested) =
+    let (parent_lock, root_lock, mut nested) =
         tokio::try_join!(locked_parent(bucket, clock, run), contention(bucket, clock, &root, any), tree(bucket, run))?;
-    if of_parent.is_some() || of_root.is_some() {
-        return Ok(of_parent.or(of_root));
+    if parent_lock.is_some() || root_lock.is_some() {
+        return Ok(parent_lock.or(root_lock));
     }
     nested.retain(|key| *key != root);
     let reads: Vec<_> = nested.iter().map(|key| contention(bucket, clock, key, any)).collect();

@@ -300,13 +300,14 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &
         marks::change(bucket, clock, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     };
     let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));
-    let of_gone = gone.flat_map(|(id, entry)| entry.facts.marks.iter().chain(record.traces.marks.get(id).into_iter().flatten()));
-    let paths: BTreeSet<&String> = listed.marks.iter().chain(of_gone).collect();
+    let gone_paths =
+        gone.flat_map(|(id, entry)| entry.facts.marks.iter().chain(record.traces.marks.get(id).into_iter().flatten()));
+    let paths: BTreeSet<&String> = listed.marks.iter().chain(gone_paths).collect();
     // The mark of a key has copies of the entries that name it by an alias.
     let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
     let holders = try_at_once(reads).await?.concat();
     let keys = holders.iter().filter(|holder| record.has_ended(holder)).filter_map(|holder| holder.key.as_deref());
-    let of_keys: BTreeSet<String> = keys.flat_map(|key| [mark_of_key(&record.run.region, key), needed_key(key)]).collect();
-    try_at_once(Vec::from_iter(of_keys.into_iter().map(end))).await?;
+    let key_paths: BTreeSet<String> = keys.flat_map(|key| [mark_of_key(&record.run.region, key), needed_key(key)]).collect();
+    try_at_once(Vec::from_iter(key_paths.into_iter().map(end))).await?;
     try_at_once(Vec::from_iter(paths.into_iter().cloned().map(end))).await.map(drop)
 }

@@ -265,8 +265,8 @@ fn links_lead_to_the_resources() {
 
 #[test]
 fn every_type_with_a_final_snapshot_has_a_link_to_it() {
-    for of in ebb_catalog::all().filter(|of| of.snapshot.is_some()) {
-        assert!(snapshot_link(&run("1"), of.name, "s").is_some(), "{}", of.name);
+    for known_type in ebb_catalog::all().filter(|known_type| known_type.snapshot.is_some()) {
+        assert!(snapshot_link(&run("1"), known_type.name, "s").is_some(), "{}", known_type.name);
     }
 }
 

@@ -64,14 +64,14 @@ fn which_resource_an_entry_is_about() {
     ];
     let node = |n: usize| Node::new("Shop", rows[n].clone());
     let first = json!({"id": "Shop/It", "type": TABLE, "physicalId": "orders", "runId": "r", "why": super::REQUESTED});
-    let of_version_1 = migrate::mark("mark.json", first.to_string().as_bytes()).unwrap().holders.remove(0);
+    let version_1_holder = migrate::mark("mark.json", first.to_string().as_bytes()).unwrap().holders.remove(0);
     for (holder, expected) in [
         (Holder::request(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::saved(&shop, &node(0)), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::dismissal(&shop.key(), &listed(&rows[0])), ["imnIMN", "imnIMN", "mnMN", "a", "M", "a"]),
         (Holder::request(&shop, &node(1)), ["imnIMN", "imnIMN", "imnIMN", "a", "M", "a"]),
         (Holder::request(&shop, &node(4)), ["mM", "mM", "mM", "mM", "mM", "M"]),
-        (of_version_1, ["imnIMN", "imnIMN", "imnIMN", "mM", "mM", "M"]),
+        (version_1_holder, ["imnIMN", "imnIMN", "imnIMN", "mM", "mM", "M"]),
         (Holder::new(HolderKind::Resource, &shop, &node(0), ""), ["imnIMN", "imnIMN", "imnIMN", "", "M", ""]),
     ] {
         assert_eq!(rows.each_ref().map(|row| compared(&holder, row)), expected, "{holder:?}");

@@ -60,10 +60,10 @@ impl Versions {
             versions.gaps.unless_withheld(later, NOT_LISTED)?;
         }
         for version in own.into_iter().chain(nested).rev() {
-            if let Some(StateKey::Regional(of)) = parse_state_key(&key.prefix, &version.key)
-                && of.region == key.region
+            if let Some(StateKey::Regional(state_key)) = parse_state_key(&key.prefix, &version.key)
+                && state_key.region == key.region
             {
-                versions.by_stack.entry(of.stack).or_default().push(version);
+                versions.by_stack.entry(state_key.stack).or_default().push(version);
             }
         }
         // S3 lists delete markers apart from versions, and dates both in whole seconds.

@@ -82,9 +82,9 @@ pub(crate) async fn delete_state(
     };
     match peek_region(&object.body).map(|region| region.belongs_to(&file.key.region)) {
         Ok(Belonging::Ours) => {
-            let beside =
+            let legacy_state =
                 LegacyState { key: &file.key, body: &object.body, etag: &object.etag, deployed_at: deployed_at(&object) };
-            beside.end(record, bucket, clock).await
+            legacy_state.end(record, bucket, clock).await
         }
         Ok(Belonging::Elsewhere) => Ok(Vec::new()),
         Ok(Belonging::Unclear) | Err(_) => Ok(vec![unreadable(&file.key)]),

@@ -65,11 +65,12 @@ impl Rest {
     fn from_legacy_state(legacy: &StateDoc, record: &RunRecord) -> Rest {
         let resources = record.resources.values().map(|row| (&*row.resource_type, &*row.physical_id));
         let orphans = record.traces.orphans.iter().map(|orphan| (&*orphan.resource_type, &*orphan.physical_id));
-        let of_run: BTreeSet<(&str, String)> = resources.chain(orphans).map(|(name, id)| (name, folded(name, id))).collect();
+        let run_resources: BTreeSet<(&str, String)> =
+            resources.chain(orphans).map(|(name, id)| (name, folded(name, id))).collect();
         let id = |row: &Row| row.physical_id.as_deref().map(text::display).unwrap_or_default();
         let is_known = |row: &Row| {
             ebb_catalog::find(&row.resource_type).method == ebb_catalog::Method::RecordOnly
-                || of_run.contains(&(&*row.shown_type(), folded(&row.resource_type, &id(row))))
+                || run_resources.contains(&(&*row.shown_type(), folded(&row.resource_type, &id(row))))
         };
         let named = |row: &Row| format!("{} ({})", row.logical_id, id(row));
         let mut rest = Rest::default();

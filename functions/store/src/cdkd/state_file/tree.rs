@@ -31,7 +31,7 @@ pub async fn read(bucket: &dyn Bucket, keys: &[StackKey]) -> Result<BTreeMap<Str
 /// list the next one, and must not retain it.
 pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> Result<bool> {
     // The flags of one command apply to all its stacks.
-    let of_root = Run { stack: root_of(&key.stack).to_owned(), ..run.clone() };
+    let root_run = Run { stack: root_of(&key.stack).to_owned(), ..run.clone() };
     let mut stack = key.stack.as_str();
     while let Some((parent, logical_id)) = nesting::split_nested(stack) {
         let row = match super::read_only(bucket, &key.sibling(parent)).await {
@@ -45,7 +45,7 @@ pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> R
                 Err(run_error) => unknown(run_error),
             };
         };
-        if !row.is_nested_stack() || !Fate::recorded(&row).is_deleted() || of_root.retains(parent, logical_id) {
+        if !row.is_nested_stack() || !Fate::recorded(&row).is_deleted() || root_run.retains(parent, logical_id) {
             return Ok(false);
         }
         stack = parent;

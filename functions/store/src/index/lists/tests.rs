@@ -4,8 +4,8 @@ use super::*;
 use crate::index::tests::Reads;
 
 const INDEX: &str = "ebb/index/cdkd/leftovers.json";
-const OF_0_7_0: &str = include_str!("../../../../../tests/released/c2ee4aa/bucket/ebb/leftovers/cdkd/Keys/us-east-1.json");
-const OF_0_4_0: &str = include_str!("../../../../../tests/released/5835f0a/bucket/ebb/leftovers/cdkd/Data/us-east-1.json");
+const LIST_0_7_0: &str = include_str!("../../../../../tests/released/c2ee4aa/bucket/ebb/leftovers/cdkd/Keys/us-east-1.json");
+const LIST_0_4_0: &str = include_str!("../../../../../tests/released/5835f0a/bucket/ebb/leftovers/cdkd/Data/us-east-1.json");
 
 fn key(n: usize) -> String {
     format!("ebb/leftovers/cdkd/S{n:02}/us-east-1.json")
@@ -14,7 +14,7 @@ fn key(n: usize) -> String {
 fn with_twenty_lists() -> FaultyBucket<Reads> {
     let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
     for n in 0..20 {
-        memory.raw_put(&key(n), OF_0_7_0);
+        memory.raw_put(&key(n), LIST_0_7_0);
     }
     FaultyBucket { memory, rules: Reads::default() }
 }
@@ -36,12 +36,12 @@ async fn read_cold(bucket: &FaultyBucket<Reads>) -> (usize, usize) {
 async fn a_cold_function_reads_only_what_has_changed_even_if_an_older_ebb_wrote_it() {
     let bucket = with_twenty_lists();
     assert_eq!([read_cold(&bucket).await, read_cold(&bucket).await], [(20, 1), (0, 0)]);
-    bucket.memory.raw_put(&key(0), OF_0_4_0);
-    bucket.memory.raw_put(&key(20), OF_0_4_0);
+    bucket.memory.raw_put(&key(0), LIST_0_4_0);
+    bucket.memory.raw_put(&key(20), LIST_0_4_0);
     bucket.memory.raw_delete(&key(1));
     assert_eq!(read_cold(&bucket).await, (2, 0));
     for n in 2..10 {
-        bucket.memory.raw_put(&key(n), OF_0_4_0);
+        bucket.memory.raw_put(&key(n), LIST_0_4_0);
     }
     assert_eq!([read_cold(&bucket).await, read_cold(&bucket).await], [(10, 1), (0, 0)]);
 }
@@ -90,9 +90,9 @@ fn the_form_is_that_of_its_fixture() {
     let fixture = include_str!("../../../../../tests/released/9b44c52/indexes/leftovers-1.json");
     let key = "ebb/leftovers/cdkd/Keys/us-east-1.json";
     let etag = "\"cdf6af6ecf63b6ec02ceb828a816a7ae\"";
-    assert_eq!(StoredLists::parse(fixture.as_bytes()).text(key, etag), Some(OF_0_7_0.trim()));
+    assert_eq!(StoredLists::parse(fixture.as_bytes()).text(key, etag), Some(LIST_0_7_0.trim()));
     let mut index = StoredLists::new();
-    assert!(index.add(key, etag, OF_0_7_0.as_bytes()));
+    assert!(index.add(key, etag, LIST_0_7_0.as_bytes()));
     assert_eq!(serde_json::to_string(&index).unwrap(), fixture.trim());
 }
 

@@ -286,7 +286,7 @@ impl Holder {
             return Sameness::Different;
         }
         let is_own = match (self.unique_id.as_ref().zip(copy.facts.unique_id()), &self.first_run_id) {
-            (Some((own, of_source)), _) => *own == of_source.value,
+            (Some((own, source_id)), _) => *own == source_id.value,
             _ if self.found_as == FoundAs::Outlived => copy.run_id >= self.run_id,
             (_, Some(first)) => (first..=&self.run_id).contains(&&copy.run_id),
             // Version 3 stores only the last run that wrote the entry, so the copy of an earlier run may or may not be its own.
@@ -345,8 +345,8 @@ impl Holder {
             return None;
         }
         let here = |row: Row| (self.region.clone(), row);
-        let of_entry = |entry: &&Entry| lives.checked(entry).can_be_asked().then(|| here(entry.row_in(lives)));
-        let of_entries = || listed.iter().map(of_entry).collect::<Option<Vec<_>>>();
+        let entry_row = |entry: &&Entry| lives.checked(entry).can_be_asked().then(|| here(entry.row_in(lives)));
+        let listed_rows = || listed.iter().map(entry_row).collect::<Option<Vec<_>>>();
         let itself = || self.addressed().map(|row| vec![here(row)]);
         let has_its_copy = listed.iter().any(|entry| entry.is_copy() && entry.run_id >= self.run_id);
         let rows = match self.kind {
@@ -355,17 +355,17 @@ impl Holder {
             // Earlier releases have marked a zone for its validation records. Those need no zone, so the entry ends without a
             // call.
             HolderKind::Dependent if listed.iter().all(|entry| entry.is_validation_record()) => Some(Vec::new()),
-            HolderKind::Dependent => of_entries(),
-            HolderKind::Resource if !self.leaves_copies() => itself().or_else(|| of_entries().filter(|rows| !rows.is_empty())),
+            HolderKind::Dependent => listed_rows(),
+            HolderKind::Resource if !self.leaves_copies() => itself().or_else(|| listed_rows().filter(|rows| !rows.is_empty())),
             HolderKind::Lasting if !self.replicas.is_empty() => {
                 let (row, regions) = (self.addressed()?, self.replicas.iter().chain([&self.region]));
                 Some(regions.map(|region| (region.clone(), row.clone())).collect())
             }
             // The run for the leftovers of its own stack decides about a database that is still listed.
             _ if listed.iter().any(|entry| !entry.is_copy()) => None,
-            HolderKind::Lasting if has_its_copy => of_entries(),
+            HolderKind::Lasting if has_its_copy => listed_rows(),
             HolderKind::Resource | HolderKind::Lasting => {
-                let rows = [of_entries()?, itself()?].concat();
+                let rows = [listed_rows()?, itself()?].concat();
                 return self.leaves_copies().then(|| Question { rows, copies_of: self.addressed() });
             }
         }?;
