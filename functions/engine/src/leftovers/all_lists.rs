@@ -1,6 +1,6 @@
-//! The lists of leftovers under all prefixes, with a quick way to find the few that can concern one stack. A sweep compares each of
-//! its lists with all others, which would take a time that grows with the square of their number. A search may find too many lists,
-//! but never too few: the rules still decide.
+//! Holds the lists of leftovers under all prefixes, and quickly finds the few that can concern one stack. A sweep compares each
+//! of its lists with all others, which would take a time that grows with the square of their number. A search may find too many
+//! lists, but never too few: the rules still decide.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, OnceLock};
@@ -14,7 +14,7 @@ use crate::neighbours::Outside;
 use crate::record::same::Known;
 
 type ListOfStack = (StackKey, Arc<List>);
-/// The positions of the lists that have an entry with a hash.
+/// Maps each hash to the positions of the lists that have an entry with it.
 type Positions = HashMap<Hash, Vec<usize>>;
 
 #[derive(Default)]
@@ -41,12 +41,12 @@ impl AllLists {
         &self.readable
     }
 
-    /// The lists that may have the resource of one of these entries.
+    /// Returns the lists that may have the resource of one of these entries.
     pub fn that_may_have<'a>(&self, entries: impl Iterator<Item = &'a Entry>, region: &str) -> Vec<ListOfStack> {
         self.with_names(entries.flat_map(|entry| Known::from_entry(entry, region).hashes()))
     }
 
-    /// The lists that may have the resource for which this entry of a mark stands.
+    /// Returns the lists that may have the resource for which this entry of a mark stands.
     pub fn that_may_have_holder(&self, holder: &Holder) -> Vec<ListOfStack> {
         self.with_names(holder.known().hashes().into_iter())
     }
@@ -55,11 +55,12 @@ impl AllLists {
         self.find(self.by_name.get_or_init(|| self.positions(|entry, region| Known::from_entry(entry, region).hashes())), names)
     }
 
-    /// The lists in which [`Outside::candidates`] may find something.
+    /// Returns the lists in which [`Outside::candidates`] may find something.
     pub fn that_may_be_needed(&self, by: &Outside<'_>) -> Vec<ListOfStack> {
         self.find(self.by_word.get_or_init(|| self.positions(Outside::words_of_entry)), by.words_for_entries())
     }
 
+    /// Builds an index of the readable lists by the `hashes` of their entries.
     fn positions(&self, hashes: impl Fn(&Entry, &str) -> BTreeSet<Hash>) -> Positions {
         let mut positions = Positions::new();
         for (n, (key, list)) in self.readable.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The blockers that stay after a run, and what its deletes have left behind.
+//! Finds the blockers that stay after a run, and what its deletes have left behind.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,8 @@ use ebb_model::text;
 use super::Behind;
 use crate::{RunRecord, Status};
 
-/// Each is listed once, also if it blocks several resources, as a load balancer does.
+/// Returns the blockers that are still in AWS after the run. Each is listed once, also if it blocks several resources, as a load
+/// balancer does.
 pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
     let (mut seen, mut left) = (BTreeSet::new(), Vec::new());
     for (id, row) in &record.resources {

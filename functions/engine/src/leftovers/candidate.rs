@@ -1,4 +1,5 @@
-//! What a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. It has no property.
+//! Defines what a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. The
+//! run remembers no property.
 
 use std::collections::BTreeSet;
 
@@ -19,46 +20,48 @@ use crate::{Fate, Node, Retention, RunRecord};
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Candidate {
-    /// The `stack/LogicalId` that it had. A resource of the state and other candidates can have the same.
+    /// The `stack/LogicalId` that the candidate had. A resource of the state and other candidates can have the same.
     pub id: String,
     #[serde(rename = "type")]
     pub resource_type: String,
-    /// Empty if its create has only begun.
+    /// The ID in AWS, which is empty if the create has only begun.
     pub physical_id: String,
-    /// For people.
+    /// Tells a person why the candidate is left.
     pub why: String,
-    /// `None` if Ebb has only its ID.
+    /// Says where the candidate's record is. `None` if Ebb has only its ID.
     pub record_at: Option<RecordAt>,
-    /// Its `needs` are the keys that may encrypt it.
+    /// Holds the facts for the candidate's entry. Their `needs` are the keys that may encrypt it.
     pub facts: Facts,
-    /// The resources of the run (`stack/LogicalId`) that stay if it exists.
+    /// These resources of the run (`stack/LogicalId`) stay if the candidate exists.
     pub holds: BTreeSet<String>,
-    /// `None` if Ebb cannot ask AWS.
+    /// Says whether the candidate exists, according to AWS. `None` if Ebb cannot ask AWS.
     pub existence: Option<Existence>,
-    /// For data that is gone: what AWS has of it.
+    /// Says whether AWS has snapshots or backups of data that is gone.
     pub copies: Option<OtherCopies>,
-    /// Whether cdkd has probably deleted it, and it has no data. Then only a yes of AWS lists it.
+    /// Says whether cdkd has probably deleted the candidate, and it has no data. Then Ebb lists it only if AWS says that it
+    /// exists.
     pub needs_a_yes: bool,
-    /// Whether no one can have meant to rescue it: a log group that a deployment has removed or replaced, or a key or a log group
-    /// that a failed deployment has created and rolled back.
+    /// Says whether no one can have meant to rescue the candidate: it is a log group that a deployment has removed or replaced,
+    /// or a key or a log group that a failed deployment has created and rolled back.
     #[serde(rename = "isRetainedLogGroup")]
     pub is_like_retained: bool,
-    /// For a log group that a deployment has rolled back. It has created the group only if AWS dates that within this time.
+    /// Says when the deployment ran that has rolled this log group back. It has created the group only if AWS dates the group
+    /// within this time.
     pub rolled_back_in: Option<Period>,
 }
 
-/// What a run does about a candidate.
+/// Says what a run does about a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Treatment {
     Listed,
-    /// It is gone, and its snapshots or backups are listed.
+    /// The candidate is gone, and its snapshots or backups are listed.
     CopiesListed,
-    /// No answer of AWS could ever end its entry, so only the report names it.
+    /// No answer of AWS could ever end the candidate's entry, so only the report names it.
     Reported,
     Forgotten,
 }
 
-/// What a worker needs to ask AWS about a resource that no state records.
+/// Holds what a worker needs to ask AWS about a resource that no state records.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -73,6 +76,7 @@ pub struct Probe {
     asks_for_date: bool,
 }
 
+/// Returns the last six characters of a key's ID or ARN.
 fn ending(key: &str) -> &str {
     key.get(key.len().saturating_sub(6)..).unwrap_or(key)
 }
@@ -90,13 +94,14 @@ impl Probe {
         }
     }
 
-    /// What to ask for its date, if the planner needs that. A provider dates a log group with one of AWS's names only as a leftover.
+    /// Returns the resource with which to ask AWS for the date of its creation, if the planner needs that date. A provider dates
+    /// a log group with one of AWS's names only as a leftover.
     pub fn to_date(&self, resource: &Resource) -> Option<Resource> {
         let remnant = Remnant::leftover(&resource.logical_id, self.created_before, Proof::NotNeeded);
         self.asks_for_date.then(|| Resource { remnant: Some(remnant), ..resource.clone() })
     }
 
-    /// Whether the key with this ARN may have encrypted it.
+    /// Says whether the key with this ARN may have encrypted the resource.
     pub fn may_have_had(&self, key: &str) -> bool {
         self.key_endings.contains(ending(key))
     }
@@ -110,7 +115,7 @@ impl Probe {
 }
 
 impl Candidate {
-    /// The name of its task and of its saved row: `Shop/Orders@seen-1a2b3c4d5e6f`.
+    /// Returns the name of the candidate's task and of its saved row: `Shop/Orders@seen-1a2b3c4d5e6f`.
     pub fn name(&self) -> String {
         format!("{}@seen-{}", self.id, &text::digest(format!("{}\n{}", self.resource_type, self.physical_id).as_bytes())[..12])
     }
@@ -137,13 +142,13 @@ impl Candidate {
         matches!(self.treatment(), Treatment::Listed | Treatment::CopiesListed)
     }
 
-    /// Whether it is this orphan of a state, and has either an entry or the answer that it is gone.
+    /// Says whether the candidate is this orphan of a state, and has either an entry or the answer that it is gone.
     pub(crate) fn stands_for(&self, orphan: &ResourceAddress) -> bool {
         let is_same = self.resource_type == orphan.resource_type && self.physical_id == orphan.physical_id;
         is_same && !self.physical_id.is_empty() && (self.has_entry() || self.existence == Some(Existence::Gone))
     }
 
-    /// Why it has an entry, for people.
+    /// Tells a person why the candidate has an entry.
     pub(crate) fn reason(&self) -> &str {
         match self.treatment() {
             Treatment::CopiesListed => "the stack once had it. It is deleted, but AWS has snapshots or backups of it",
@@ -156,7 +161,7 @@ impl Candidate {
         Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::new(&self.physical_id, &self.facts) }
     }
 
-    /// As a resource that stays, with its whole record if the caller has that.
+    /// Returns the candidate as a retained resource, with its whole `record` if the caller has that.
     pub fn node(&self, record: Option<&Row>) -> Node {
         let (stack, logical_id) = split_id("", &self.id);
         let row = record.cloned().unwrap_or_else(|| self.probe().row(logical_id, &self.resource_type));
@@ -165,12 +170,13 @@ impl Candidate {
 }
 
 impl Entry {
-    /// Whether it stands for a create that has only begun. No one can ask AWS about that, so a dismissal ends what it needs.
+    /// Says whether the entry stands for a create that has only begun. No one can ask AWS about that, so a dismissal ends what it
+    /// needs.
     pub fn is_begun_create(&self) -> bool {
         self.facts.was_candidate && self.physical_id.is_empty()
     }
 
-    /// Whether no answer of AWS can end its entry.
+    /// Says whether only a dismissal can end this entry, because Ebb cannot ask AWS about its candidate.
     pub fn ends_only_by_dismissal(&self) -> bool {
         self.facts.was_candidate && !self.can_be_asked() && self.probe().is_none()
     }
@@ -179,23 +185,25 @@ impl Entry {
         self.kind == Kind::Orphan && self.facts.confirmable
     }
 
-    /// Whether it is a bucket that was older than its stack. The other orphans that a person can confirm were candidates.
+    /// Says whether the leftover is a bucket that was older than its stack. The other orphans that a person can confirm were
+    /// candidates.
     pub(crate) fn is_taken_over(&self) -> bool {
         self.is_confirmable_orphan() && !self.facts.was_candidate
     }
 
-    /// Whether the request deletes it although data may need it.
+    /// Says whether the request deletes the leftover although data may need it.
     pub(crate) fn are_needs_overridden(&self, run: &Run) -> bool {
         self.is_confirmed_by(run) && self.can_override_needs()
     }
 
-    /// People confirm an orphan to say that no one has rescued it, and not that its data may be lost. They do the same with a key of a
-    /// failed deployment.
+    /// Says whether a confirmation of this leftover also overrides what needs it. That is not so for an orphan: people confirm it
+    /// to say that no one has rescued it, and not that its data may be lost. They do the same with a key of a failed deployment.
     pub(crate) fn can_override_needs(&self) -> bool {
         self.kind != Kind::Orphan && !(self.facts.was_candidate && ebb_catalog::is_kms_key(&self.resource_type))
     }
 
-    /// When its stack has stopped recording it. A candidate is listed long after that, and another stack may have had it in between.
+    /// Returns the time at which the leftover's stack stopped recording it. A candidate is listed long after that, and another
+    /// stack may have had it in between.
     pub fn left_state_at(&self) -> Millis {
         match &self.facts.identifier {
             Some(identifier) if self.facts.was_candidate && identifier.created_before > 0 => identifier.created_before,
@@ -203,7 +211,8 @@ impl Entry {
         }
     }
 
-    /// For the entry of a candidate without a saved row, or of its snapshots and backups: what the teardown has asked AWS.
+    /// Returns what the teardown has asked AWS, if this is the entry of a candidate without a saved row, or of its snapshots and
+    /// backups.
     pub(crate) fn probe(&self) -> Option<Probe> {
         let has_no_row = self.kind == Kind::Backups || self.row_name().is_none();
         (self.facts.was_candidate && has_no_row && self.facts.identifier.is_some())
@@ -212,7 +221,8 @@ impl Entry {
 }
 
 impl RunRecord {
-    /// [`Entry::are_needs_overridden`] for any resource of the run.
+    /// Says whether the request deletes `node` although data may need it. For a leftover, [`Entry::are_needs_overridden`]
+    /// decides.
     pub fn overrides_needs_of(&self, node: &Node) -> bool {
         match self.traces.listed.entries.get(&node.id) {
             Some(entry) => entry.are_needs_overridden(&self.run),

@@ -32,17 +32,19 @@ const SAME_TEARDOWN: ebb_model::Millis = 10 * 60_000;
 #[derive(Clone, Debug, Default)]
 pub struct ChosenLeftovers {
     pub listed: LeftoversOfRun,
-    /// The entries that stay, by their IDs in the run.
+    /// Says why each entry stays that the run may not delete, by its ID in the run.
     pub bars: BTreeMap<String, WhyEntryStays>,
-    /// Those that would stay for a person's choice, if the request did not confirm them.
+    /// These entries would stay for a person's choice, if the request did not confirm them.
     pub overridden: BTreeSet<String>,
-    /// Those of which a mark says that something outside the list needs them, whatever else they stay for.
+    /// A mark says that something outside the list needs these entries, whatever else they stay for.
     pub needed_outside: BTreeSet<String>,
-    /// What the entries have learnt from failed deployments since the list was written.
+    /// Lists the creates of failed deployments that have met an entry since the list was written.
     pub tried_creates: Vec<TriedCreate>,
 }
 
 impl ChosenLeftovers {
+    /// Decides which entries stay because of their causes, their age or a guardrail. The `add_…` methods then apply the rest of
+    /// the bucket.
     pub fn choose(list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> ChosenLeftovers {
         let entries = list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion);
         let entries: BTreeMap<String, Entry> =
@@ -61,7 +63,8 @@ impl ChosenLeftovers {
         choice
     }
 
-    /// The table cannot decide about an entry without a row, so all that it has named stays with it.
+    /// Notes that an entry without a row retains all that it has named, because the table of what stays cannot decide about it.
+    /// Such a part and its whole retain each other.
     fn hold_stored_needs(&mut self, run: &Run) {
         let listed = &self.listed;
         let mut holds = listed.holds.clone();
@@ -80,7 +83,8 @@ impl ChosenLeftovers {
         self.listed.holds = holds;
     }
 
-    /// Applies the saved rows.
+    /// Decides about each entry again with its saved row, which can show a protecting tag or an unknown schema. It also finds
+    /// which entries are parts of others.
     pub fn add_rows(&mut self, run: &Run, lives: &Lives, guardrails: &Guardrails, own: &SelfProtection<'_>) {
         let mut has_lost_any = false;
         for (id, entry) in &mut self.listed.entries {
@@ -109,19 +113,20 @@ impl ChosenLeftovers {
         self.listed.wholes = parts::find_parts(&self.listed, lives, run);
     }
 
-    /// A person's choice replaces a reason that only tells of options or of an age, because more stays with it.
+    /// Lets the entry `id` stay for `bar`, unless it has a reason already. A person's choice replaces a reason that only tells of
+    /// options or of an age, because more stays with a choice.
     fn retain(&mut self, id: &str, bar: WhyEntryStays) {
         if self.bars.get(id).is_none_or(|known| known.code == Code::Retained && bar.code == Code::RetainedByRequest) {
             self.bars.insert(id.to_owned(), bar);
         }
     }
 
-    /// Whether any entry may be deleted.
+    /// Says whether any entry may be deleted.
     pub(crate) fn has_any(&self) -> bool {
         self.bars.len() < self.listed.entries.len()
     }
 
-    /// The marks of a key under its ID and its aliases, or that of an alias.
+    /// Returns the paths of the marks of a key under its ID and its aliases, or that of an alias. Any other leftover has none.
     pub fn key_marks(entry: &Entry) -> Vec<String> {
         if !entry.resource_type.starts_with("AWS::KMS::") {
             return Vec::new();
@@ -129,7 +134,7 @@ impl ChosenLeftovers {
         names(entry).filter_map(key_id).map(needed_key).collect()
     }
 
-    /// The IDs and aliases of the keys that the entries need, also in other stacks.
+    /// Returns the IDs and aliases of the keys that the entries need, also in other stacks.
     pub fn needed_keys(&self) -> BTreeSet<&str> {
         self.listed.entries.values().flat_map(|entry| &entry.facts.needs).filter_map(|id| key_id(id)).collect()
     }
@@ -289,12 +294,12 @@ impl ChosenLeftovers {
         retained
     }
 
-    /// A long list is deleted in several runs.
+    /// Lets the run delete at most `most` entries, so that a long list is deleted in several runs.
     pub fn limit(&mut self, most: usize) {
         self.listed.most = Some(most).filter(|most| *most < self.listed.entries.len());
     }
 
-    /// Writes it into the first record. The first wave asks AWS whether what stays still exists.
+    /// Writes these decisions into the run's first record. The first wave asks AWS whether what stays still exists.
     pub(crate) fn apply(self, record: &mut RunRecord) {
         for (id, bar) in self.bars {
             // What `begin` has found about its delete does not count, such as a missing ID.
@@ -322,17 +327,19 @@ impl ChosenLeftovers {
     }
 }
 
-/// Whether the request may delete the log group `entry`, which another stack has `retained` before.
+/// Says whether the request may delete the log group `entry`, which another stack has `retained` before.
 fn lifts_retention(run: &Run, entry: &Entry, retained: &Entry) -> bool {
     entry.is_confirmed_by(run) || retained.never().is_none() && retained.missing_option(run).is_none()
 }
 
-/// What other entries call it in `needs`.
+/// Returns the names by which other entries can have this one in their `needs`.
 fn names(entry: &Entry) -> impl Iterator<Item = &str> {
     let short = key_id(&entry.physical_id).filter(|id| *id != entry.physical_id);
     [entry.physical_id.as_str()].into_iter().chain(short).chain(entry.facts.aliases.iter().map(String::as_str))
 }
 
+/// Returns why the entry stays if a guardrail or Ebb's self-protection forbids its delete, or if the list retains it as a log
+/// group.
 fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> Option<WhyEntryStays> {
     let row = entry.row();
     let types = [Some(&*entry.resource_type), ebb_catalog::find(&row.resource_type).same_as];

@@ -1,4 +1,4 @@
-//! The entries that end although Ebb deletes nothing, and those that need no person until they do.
+//! Finds the entries that end although Ebb deletes nothing, and those that need no person until they do.
 //!
 //! For example, a preview has written to the log group `/team/all`, and `Prod` still does. The teardown of `Prod` will list that
 //! group, so the preview's list need not.
@@ -13,18 +13,19 @@ use super::{Entry, Kind, LeftBy};
 use crate::log_groups::named::{LogTie, NamedLogs};
 
 impl Entry {
-    /// Whether it is the DNS record that a deleted certificate has left. ACM begins its name with an underscore.
+    /// Says whether the leftover is the DNS record that a deleted certificate has left. ACM begins its name with an underscore.
     pub fn is_validation_record(&self) -> bool {
         let has_its_name = self.physical_id.contains("|_") && self.physical_id.ends_with("|CNAME");
         self.cause == Some(LeftBy::LeftBehind) && self.resource_type == "AWS::Route53::RecordSet" && has_its_name
     }
 
-    /// Whether Ebb leaves it on purpose, because other certificates or APIs rely on it. No one should delete it by hand.
+    /// Says whether Ebb leaves this resource on purpose, because other certificates or APIs rely on it. No one should delete it
+    /// by hand.
     pub(super) fn is_routine(&self) -> bool {
         self.is_validation_record() || self.resource_type == "AWS::ApiGateway::Account"
     }
 
-    /// For a retained nested stack: the name under which cdkd has its state.
+    /// Returns the name under which cdkd has the state of a retained nested stack. Any other leftover has none.
     pub fn nested_stack(&self) -> Option<String> {
         let (parent, logical_id) = self.origin();
         let is_nested = self.kind == Kind::Retained && self.resource_type == "AWS::CloudFormation::Stack";
@@ -32,8 +33,8 @@ impl Entry {
         (is_nested && !logical_id.contains('@')).then(|| nesting::nested_name(parent, logical_id))
     }
 
-    /// Why a deployed stack is the trace of this log group now. `None` if the entry says more than that stack's teardown would,
-    /// such as that someone has dismissed or retained the group.
+    /// Returns why this log group can leave the list: a deployed stack records it, or its teardown will list it. `None` if the
+    /// entry says more than that stack's teardown would, such as that someone has dismissed or retained the group.
     pub fn why_handed_over(&self, run: &Run, states: &NamedLogs) -> Option<&'static str> {
         let is_free = self.cause == Some(LeftBy::MadeByAws);
         let needs_confirmation = self.cause == Some(LeftBy::SparedLogs) && self.facts.confirmable && !self.facts.is_only_retained;

@@ -1,4 +1,4 @@
-//! One thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
+//! Defines the entry for one thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
 
 use std::collections::BTreeSet;
 
@@ -39,67 +39,68 @@ pub enum Kind {
 #[serde(rename_all = "camelCase")]
 pub struct Entry {
     pub kind: Kind,
-    /// `stack/LogicalId` of the resource, or of the deleted resource that it belonged to.
+    /// Has the `stack/LogicalId` of the resource, or of the deleted resource that it belonged to.
     pub id: String,
-    /// For a snapshot or backups: the type of the deleted resource.
+    /// Has the type of the resource. For a snapshot or backups, that is the type of the deleted resource.
     #[serde(rename = "type")]
     pub resource_type: String,
     /// The ID or name of what is left. Empty if the state had none.
     pub physical_id: String,
-    /// Why it is left. `None` for a resource that 0.1.0 retained.
+    /// Says why the resource is left. `None` for a resource that 0.1.0 retained.
     pub cause: Option<LeftBy>,
     #[serde(flatten)]
     pub facts: Facts,
-    /// Why it is left, for people.
+    /// Tells a person why the resource is left.
     pub why: String,
-    /// Whether Ebb only expects it to exist, such as the log group of a function that may never have run.
+    /// Says whether Ebb only expects the resource to exist, such as the log group of a function that may never have run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unverified: bool,
-    /// Its page in the AWS console, if Ebb knows one.
+    /// Leads to the resource's page in the AWS console, if Ebb knows one.
     pub link: Option<String>,
     /// The value of the stack's tag `owner`.
     pub owner: Option<String>,
     pub left_at: Millis,
-    /// The run that left it.
+    /// Names the run that left the resource.
     pub run_id: String,
     /// A dismissed entry is hidden. It stays in the list until its resource is gone, because what it needs must still stay.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub dismissed: bool,
-    /// Whether a mark tells other stacks and lives of the dismissal. Earlier releases wrote none.
+    /// Says whether a mark tells other stacks and lives of the dismissal. Earlier releases wrote none.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_dismissal_mark: bool,
-    /// Where its row is. `None` if no state had one, or if an earlier release has listed it.
+    /// Says where the resource's row is saved. `None` if no state had one, or if an earlier release has listed the resource.
     pub saved_row: Option<SavedRow>,
     #[serde(flatten)]
     pub notes: Notes,
 }
 
 impl Entry {
-    /// Tells it from all other entries of its list, also from one for the same resource that a later run has left again.
+    /// Returns a digest that tells this entry from all others of its list, also from one for the same resource that a later run
+    /// has left again.
     pub fn key(&self) -> String {
         let parts = format!("{}\n{:?}\n{}\n{}", self.run_id, self.kind, self.id, self.physical_id);
         text::digest(parts.as_bytes()).chars().take(16).collect()
     }
 
-    /// The names that lists print and flags take.
+    /// Returns the names that lists print and flags take.
     pub fn named(&self) -> Named<'_> {
         Named { id: &self.id, construct_path: self.facts.construct_path.as_deref(), name_in_aws: Some(&self.physical_id) }
     }
 
-    /// Whether people still need to see it.
+    /// Says whether people still need to see the entry: no one has dismissed it, and it is no key whose waiting period is over.
     pub fn is_open(&self, now: Millis) -> bool {
         let is_over = self.kind == Kind::PendingDeletion && now > self.left_at.saturating_add(LONGEST_WAITING_PERIOD);
         !self.dismissed && !is_over
     }
 
-    /// Whether it is the entry of this resource. A snapshot or a backup is not: it outlives its resource.
+    /// Says whether this is the entry of the resource with these IDs. A snapshot or a backup is not: it outlives its resource.
     pub(super) fn is_of(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {
         // The policy of another role can have the same IDs.
         let is_certain = self.facts.identities.is_empty() || is_whole_address(resource_type);
         !self.is_copy() && is_certain && self.has_address(id, resource_type, physical_id)
     }
 
-    /// Which resource it is. Empty if the entry does not tell. `region` is that of its list.
+    /// Returns the hashes that identify the resource, or none if the entry does not tell. `region` is that of its list.
     pub(crate) fn identities(&self, region: &str) -> BTreeSet<Hash> {
         match self.facts.identities.is_empty() {
             true => identity_hashes(&self.row(), region),
@@ -107,18 +108,18 @@ impl Entry {
         }
     }
 
-    /// Whether the unique IDs show that AWS has given its name to another resource.
+    /// Says whether the unique IDs show that `other` is another resource, even if it has the same name.
     pub(crate) fn has_other_unique_id(&self, other: &Entry) -> bool {
         self.facts.unique_id().zip(other.facts.unique_id()).is_some_and(|(own, others)| own != others)
     }
 
-    /// Whether `other`, of the same list, takes its place.
+    /// Says whether `other`, of the same list, has the same name and so takes the place of this entry.
     pub(crate) fn is_same(&self, other: &Entry) -> bool {
         Known::from_entry(self, "").compare_names(&Known::from_entry(other, "")) == Sameness::Same
     }
 
-    /// The entry after a later run has left the same resource again. Its data may still need the keys that it had then, and an
-    /// earlier reason to retain it still counts.
+    /// Merges this entry with `new`, with which a later run has left the same resource again. The data may still need the keys
+    /// that it had before, and an earlier reason to retain it still counts.
     pub(super) fn renewed(&self, mut new: Entry) -> Entry {
         if self.has_other_unique_id(&new)
             || new.is_begun_create() && self.dismissed
@@ -167,54 +168,56 @@ impl Entry {
         if is_stricter { Entry { cause: self.cause, why: self.why.clone(), ..new } } else { new }
     }
 
-    /// Whether a later teardown has read the mark of this data, and has not retained it for a choice. So it is a newer resource.
+    /// Says whether the later teardown that has left `new` has read the mark of this data, and has not retained it for a choice.
+    /// Then `new` is a newer resource.
     fn has_lost_choice_to(&self, new: &Entry) -> bool {
         let is_judged =
             new.kind == Kind::Retained && !new.facts.was_candidate && ebb_catalog::parts::is_store(&new.resource_type);
         is_judged && new.run_id > self.run_id && new.cause != Some(LeftBy::RetainResources) && !self.has_choice_without_mark()
     }
 
-    /// Whether it is a log group that a deployment has retained, or may have. A later writer does not change that.
+    /// Says whether the leftover is a log group that a deployment has retained, or may have. A later writer does not change that.
     pub(crate) fn retains_log_group(&self) -> bool {
         self.resource_type == LOG_GROUP
             && matches!(self.cause, None | Some(LeftBy::DeletionPolicy | LeftBy::SparedLogs | LeftBy::Orphan | LeftBy::Unknown))
     }
 
-    /// Whether it is a log group that its stack has only written to.
+    /// Says whether the leftover is a log group that its stack has only written to.
     pub(crate) fn is_of_writer(&self) -> bool {
         self.kind == Kind::LogGroup && matches!(self.cause, Some(LeftBy::MadeByAws | LeftBy::SparedLogs))
     }
 
-    /// Whether it is a log group that a state of its stack has recorded.
+    /// Says whether the leftover is a log group that a state of its stack has recorded.
     pub(crate) fn is_recorded_log_group(&self) -> bool {
         let is_recorded = self.kind == Kind::Retained || self.saved_row.is_some() || self.cause == Some(LeftBy::DeletionPolicy);
         self.resource_type == LOG_GROUP && is_recorded
     }
 
-    /// Whether it is an orphan with data and without a row. Nothing tells which key encrypts it, so it needs all keys of its life.
+    /// Says whether the leftover is an orphan with data and without a row. Nothing tells which key encrypts it, so it needs all
+    /// keys of its life.
     pub(crate) fn may_need_any_key(&self) -> bool {
         let has_data = ebb_catalog::parts::is_store(&self.resource_type) && !self.resource_type.starts_with("AWS::KMS::");
         self.kind == Kind::Orphan && self.row_name().is_none() && has_data
     }
 
-    /// Whether a person's choice about it gets a mark. No state can record a copy, a key in its waiting period or a create without
-    /// an ID, so their entries say enough.
+    /// Says whether a person's choice about this leftover gets a mark. No state can record a copy, a key in its waiting period or
+    /// a create without an ID, so their entries say enough.
     pub fn needs_mark(&self) -> bool {
         !self.is_copy() && self.kind != Kind::PendingDeletion && !self.is_begun_create()
     }
 
-    /// Whether a person can save it.
+    /// Says whether the leftover is data that a person can save.
     pub fn is_data_for_choices(&self) -> bool {
         let is_data = self.is_copy() || ebb_catalog::parts::is_store(&self.resource_type) || self.nested_stack().is_some();
         is_data && self.kind != Kind::PendingDeletion
     }
 
-    /// Whether it is data that someone has saved.
+    /// Says whether the leftover is data that someone has saved.
     pub fn is_saved(&self) -> bool {
         self.cause == Some(LeftBy::RetainResources) && self.is_data_for_choices()
     }
 
-    /// Notes that `retainResources` has named it.
+    /// Notes that `retainResources` has named the leftover, and remembers its usual cause.
     pub(super) fn note_request(&mut self) {
         if self.cause != Some(LeftBy::RetainResources) {
             self.facts.usual_cause = Some(self.cause.unwrap_or(LeftBy::Unknown));
@@ -222,7 +225,7 @@ impl Entry {
         (self.cause, self.why) = (Some(LeftBy::RetainResources), crate::Retention::Request.message());
     }
 
-    /// Whether it is a snapshot or backups of a deleted resource.
+    /// Says whether the leftover is a snapshot or backups of a deleted resource.
     pub fn is_copy(&self) -> bool {
         matches!(self.kind, Kind::FinalSnapshot | Kind::Backups)
     }

@@ -72,12 +72,13 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
     }
 }
 
-/// The physical ID, if it can be stored as it is. That of a custom resource can be a secret.
+/// Returns the physical ID, if it can be stored as it is. That of a custom resource can be a secret.
 fn plain_id(row: &Row) -> Option<&str> {
     row.address().ok().filter(|id| text::display(id) == *id && !ebb_catalog::is_custom_resource(&row.resource_type))
 }
 
-/// `None` if Ebb cannot delete the resource, or if it has no proof that the resource was the stack's own.
+/// Returns what a later run needs to address and recognise the resource. Returns `None` if Ebb cannot delete the resource, or if
+/// it has no proof that the resource was the stack's own.
 pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option<Identifier> {
     let (name, id) = (row.resource_type.as_str(), plain_id(row)?);
     let is_deletable = matches!(ebb_catalog::find(name).method, Method::Provider | Method::CloudControl)
@@ -115,11 +116,12 @@ pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option
     })
 }
 
-/// The words by which another state can name the resource.
+/// Returns the words by which another state can name the resource.
 pub(crate) fn words(row: &Row, region: &str) -> BTreeSet<Hash> {
     IdentifierIndex::from_rows([row].into_iter(), region).hashes(0).collect()
 }
 
+/// Returns the ID that tells the resource from a later one with its name. For an alias, that is the ID of its key.
 fn unique_id(row: &Row) -> Option<UniqueId> {
     let (attribute, value) = match row.resource_type.as_str() {
         "AWS::KMS::Alias" => ("TargetKeyId", key_id(row.properties.get("TargetKeyId")?.as_str()?)?),

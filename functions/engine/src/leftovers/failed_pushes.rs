@@ -1,4 +1,4 @@
-//! What a failed deployment of a stack changes in its leftovers.
+//! Applies what a failed deployment of a stack changes in its leftovers.
 //!
 //! For example, someone pushes to a preview that was swept ten days ago. cdkd takes the retained bucket over, gives it a new key,
 //! fails at the name of the retained table, and rolls back. Both stay retained leftovers, and their time to undo starts again.
@@ -36,6 +36,7 @@ impl List {
 }
 
 impl Entry {
+    /// Says whether `create` has asked for the name of this retained leftover, later than any create that the entry knows.
     fn is_met_by(&self, create: &TriedCreate) -> bool {
         let is_later = create.at > self.left_at && Some(create.at) > self.notes.wanted_at;
         let has_name = match &create.physical_id {
@@ -45,7 +46,8 @@ impl Entry {
         is_later && has_name && self.kind == Kind::Retained && main_type(&self.resource_type) == main_type(&create.resource_type)
     }
 
-    /// The entry, if `new` only says that a deployment has taken its resource over, has failed, and has dropped it again.
+    /// Returns this entry brought up to date, if `new` only says that a deployment has taken its resource over, has failed, and
+    /// has dropped it again. Otherwise it returns `None`.
     pub(super) fn after_rollback(&self, new: &Entry) -> Option<Entry> {
         let is_of_rollback = new.kind == Kind::Orphan && new.facts.undeployed == Some(Undeployed::CreatedInVain);
         if !is_of_rollback || self.kind != Kind::Retained || !ADOPTED.contains(&self.resource_type.as_str()) {

@@ -1,4 +1,4 @@
-//! Retained resources whose names the next deployment of the stack will ask for again.
+//! Finds the retained resources whose names the next deployment of the stack will ask for again.
 //!
 //! | The name of the resource | cdkd before 0.302.0 | Since then |
 //! | --- | --- | --- |
@@ -25,7 +25,7 @@ const LABELS: [&str; 3] = ["AWS::Cognito::UserPool", "AWS::Cognito::IdentityPool
 const KEPT_OF_NAME: usize = 16;
 const MAX_NAMED: usize = 3;
 
-/// Whether the next deployment of `stack` fails while this resource exists. `state` is that of the stack.
+/// Says whether the next deployment of `stack` fails while this resource exists. `state` is that of the stack.
 pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
     let Some(id) = row.physical_id.as_deref() else { return false };
     if !has_unique_name(&row.resource_type) {
@@ -50,11 +50,13 @@ pub fn blocks_deployment(stack: &str, row: &Row, state: &StateDoc) -> bool {
     !ADOPTED.contains(&row.resource_type.as_str()) && (is_generated || sets_name(row, id))
 }
 
+/// Says whether only one resource of this type can have a given name.
 pub(crate) fn has_unique_name(resource_type: &str) -> bool {
     !LABELS.contains(&resource_type) && is_whole_address(resource_type)
 }
 
-/// For example, CDK names the log group of a function after the function. That name changes with the function's.
+/// Says whether the name `id` contains the generated name of a resource on which `row` depends. For example, CDK names the log
+/// group of a function after the function. That name changes with the function's.
 fn has_generated_name_of_other(row: &Row, id: &str, state: &StateDoc) -> bool {
     for other in row.dependencies.iter().filter_map(|other| state.row(other)) {
         if other.address().is_ok_and(|part| id.contains(part) && !sets_name(&other, part)) {
@@ -64,17 +66,18 @@ fn has_generated_name_of_other(row: &Row, id: &str, state: &StateDoc) -> bool {
     false
 }
 
+/// Returns the letters and digits of a name, in lower case.
 fn letters(name: &str) -> impl Iterator<Item = char> {
     name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase())
 }
 
 impl Entry {
-    /// Whether a deployment of its template fails while it exists.
+    /// Says whether a deployment of the template fails while this leftover exists.
     pub(crate) fn takes_name(&self) -> bool {
         self.facts.takes_name.unwrap_or_else(|| self.likely_takes_name())
     }
 
-    /// Whether it is a bucket that an older cdkd takes over, and that its template lets a rollback delete.
+    /// Says whether the leftover is a bucket that an older cdkd takes over, and that its template lets a rollback delete.
     pub fn is_exposed_to_push(&self) -> bool {
         let is_only_needed = matches!(self.facts.usual_cause.or(self.cause), Some(LeftBy::NeededByStack | LeftBy::NeededByData));
         let has_delete = is_only_needed || self.facts.is_retained_for_others;
@@ -82,11 +85,11 @@ impl Entry {
     }
 }
 
-/// It follows the names of buckets that are [exposed](Entry::is_exposed_to_push).
+/// This advice follows the names of buckets that are [exposed](Entry::is_exposed_to_push).
 pub const EXPOSED_TO_PUSH: &str =
     "cdkd before 0.302 takes it over, and deletes it in a rollback. First import it, or give it RemovalPolicy.RETAIN";
 
-/// The warning for a teardown that has left saved buckets which the next push can delete.
+/// Returns the warning for a teardown that has left saved buckets which the next push can delete.
 pub fn push_warning(record: &RunRecord) -> Option<String> {
     let mut names = Vec::new();
     for entry in Update::from_record(record).left.iter().filter(|entry| entry.is_saved() && entry.is_exposed_to_push()) {
@@ -102,7 +105,8 @@ pub const WAYS_BACK: &str = "`ebb restore` says what can come back";
 /// A view says this instead if that command does not work for its reader.
 pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for what can come back";
 
-/// The warning for a run after which no state records its retained resources.
+/// Returns the warning that the next deployment will fail at the name of a leftover, if it will. It is for a run after which no
+/// state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let orphans = record.traces.candidates.iter().filter(|it| it.has_entry() && it.facts.takes_name == Some(true));

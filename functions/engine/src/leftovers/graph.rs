@@ -1,4 +1,4 @@
-//! The graph of a teardown with `onlyLeftovers`.
+//! Builds the graph of a teardown with `onlyLeftovers`.
 
 use ebb_model::{Result, Run};
 
@@ -6,7 +6,8 @@ use crate::Graph;
 use crate::leftovers::{LeftoversOfRun, Lives};
 use crate::retention::needs::{Link, Links};
 
-/// The entries as resources of the run's stack, each with its saved row. The nodes are in the order of the entries.
+/// Builds a graph that has the entries as resources of the run's stack, each with its saved row. The nodes are in the order of
+/// the entries.
 pub fn graph(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> Result<Graph> {
     let mut nodes = listed.unordered_nodes(&run.stack, lives);
     let entries = Vec::from_iter(listed.entries.values());

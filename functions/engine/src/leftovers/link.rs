@@ -1,11 +1,11 @@
-//! Links to resources in the AWS console. IDs are percent-encoded, so that they cannot change a link.
+//! Makes links to resources in the AWS console. IDs are percent-encoded, so that they cannot change a link.
 
 use ebb_catalog::is_custom_resource;
 use ebb_model::aws::links::{NAME, host};
 use ebb_model::{Arn, ExecutionArn, Run, is_masked};
 use percent_encoding::utf8_percent_encode;
 
-/// The page of a type. `{id}` is the name or ID, without the rest of an ARN.
+/// Returns the path of the console's page for a type. `{id}` is the name or ID, without the rest of an ARN.
 fn page(resource_type: &str) -> Option<&'static str> {
     Some(match resource_type {
         "AWS::Backup::BackupVault" => "backup/home?region={region}#/backupvaults/details/{id}",
@@ -29,7 +29,8 @@ fn page(resource_type: &str) -> Option<&'static str> {
     })
 }
 
-/// `arn` is the one that the state records in addition to the physical ID.
+/// Returns the link to the resource with the physical ID `id`, if Ebb can make one. `arn` is the one that the state records in
+/// addition to the physical ID.
 pub(super) fn resource_link(run: &Run, resource_type: &str, id: &str, arn: Option<&str>) -> Option<String> {
     if id.is_empty() || is_masked(id) || is_custom_resource(resource_type) || resource_type == "AWS::CloudFormation::Stack" {
         return None;
@@ -52,7 +53,7 @@ pub(super) fn resource_link(run: &Run, resource_type: &str, id: &str, arn: Optio
     }
 }
 
-/// `resource_type` is that of the deleted resource.
+/// Returns the link to the final snapshot `name`, if Ebb can make one. `resource_type` is that of the deleted resource.
 pub(super) fn snapshot_link(run: &Run, resource_type: &str, name: &str) -> Option<String> {
     let (service, kind) = match resource_type {
         _ if is_masked(name) => return None,
@@ -71,7 +72,7 @@ pub(super) fn snapshot_link(run: &Run, resource_type: &str, name: &str) -> Optio
     by_arn(run, &format!("arn:{partition}:{service}:{}:{}:{kind}:{name}", run.region, run.account))
 }
 
-/// The console finds the page of an ARN itself.
+/// Returns a link with which the console finds the page of an ARN itself.
 fn by_arn(run: &Run, arn: &str) -> Option<String> {
     let host = host(ExecutionArn::parse(&run.execution)?.partition, &run.region)?;
     Some(format!("https://{}/go/view?arn={}", host.split_once('.')?.1, encode(arn)))
@@ -86,7 +87,7 @@ fn encode(id: &str) -> String {
     utf8_percent_encode(id, NAME).to_string()
 }
 
-/// Whether a link from the bucket leads to the AWS console, so that a page may show it.
+/// Says whether a link from the bucket leads to the AWS console, so that a page may show it.
 pub fn is_console_link(link: &str, region: &str) -> bool {
     let Some((found, _)) = link.strip_prefix("https://").and_then(|rest| rest.split_once('/')) else { return false };
     let mut hosts = ["aws", "aws-cn", "aws-us-gov"].into_iter().filter_map(|partition| host(partition, region));

@@ -1,4 +1,4 @@
-//! What the teardowns of one stack have left: the object `ebb/leftovers/{prefix}/{stack}/{region}.json`.
+//! Defines the list of what the teardowns of one stack have left: the object `ebb/leftovers/{prefix}/{stack}/{region}.json`.
 
 use std::collections::BTreeSet;
 
@@ -17,8 +17,8 @@ const RUN_IS_OVER: Millis = 7 * 86_400_000;
 pub struct List {
     version: u64,
     pub entries: Vec<Entry>,
-    /// Log groups that a resource retains which the state of a stack that is torn down in part does not record any more.
-    /// `deleteLogs` leaves them. They are no entries, so no one can dismiss them.
+    /// Lists the log groups that a deleted resource had retained, while its stack is only torn down in part. The state does not
+    /// record that resource any more, but `deleteLogs` still leaves the groups. They are no entries, so no one can dismiss them.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub retained_logs: BTreeSet<String>,
 }
@@ -38,12 +38,12 @@ impl Default for List {
 }
 
 impl List {
-    /// Whether an entry needs attention, as far as the list tells.
+    /// Says whether an entry needs attention, as far as the list tells.
     pub fn may_call(&self) -> bool {
         self.entries.iter().any(|entry| entry.stuck().is_some())
     }
 
-    /// The list as this release writes it.
+    /// Returns the list with the version number that this release writes.
     pub fn in_todays_version(self) -> List {
         List { version: LIST_VERSION, ..self }
     }
@@ -52,7 +52,7 @@ impl List {
         self.entries.is_empty() && self.retained_logs.is_empty()
     }
 
-    /// The entries that people still need to see.
+    /// Returns the entries that people still need to see.
     pub fn open(&self, now: Millis) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(move |entry| entry.is_open(now))
     }
@@ -137,7 +137,8 @@ impl List {
         }
     }
 
-    /// No one should be told to delete the key of data that they have just saved.
+    /// Stops asking for attention for what saved or dismissed leftovers need. No one should be told to delete the key of data
+    /// that they have just saved.
     fn end_calls_for_keys(&mut self) {
         let saved = self.entries.iter().filter(|entry| entry.is_saved() || entry.dismissed && !entry.is_begun_create());
         let needed: BTreeSet<String> = saved.flat_map(|entry| entry.facts.needs.clone()).collect();
@@ -151,7 +152,7 @@ impl List {
         self.entries.retain(|entry| !is_closed(entry, now));
     }
 
-    /// Whether it has such an entry.
+    /// Says whether [`List::drop_closed`] would remove an entry.
     pub fn has_closed(&self, now: Millis) -> bool {
         self.entries.iter().any(|entry| is_closed(entry, now))
     }

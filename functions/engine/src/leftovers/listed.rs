@@ -1,4 +1,5 @@
-//! What the record of a teardown with `onlyLeftovers` has instead of states: the entries of the list as the run found them.
+//! Defines what the record of a teardown with `onlyLeftovers` has instead of states: the entries of the list as the run found
+//! them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,57 +15,60 @@ use crate::record::Existence;
 use crate::record::same::Sameness;
 use crate::{Node, RunRecord, Status};
 
-/// All IDs are those of the run's resources: `stack/LogicalId@left-…`.
+/// Holds the entries of a list, and what the run has decided about them. All IDs are those of the run's resources:
+/// `stack/LogicalId@left-…`.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct LeftoversOfRun {
     pub entries: BTreeMap<String, Entry>,
-    /// What stays if an entry stays, apart from the table of what stays: by marks, and by the needs of entries without a row.
-    /// A teardown of states has only this field: what each of its resources needs by a mark.
+    /// Maps each entry to what stays if it stays, in addition to the table of what stays: by marks, and by the needs of entries
+    /// without a row. A teardown of states has only this field: what each of its resources needs by a mark.
     pub holds: BTreeMap<String, BTreeSet<String>>,
-    /// What each part belongs to.
+    /// Maps each part to the entry that it belongs to.
     pub wholes: BTreeMap<String, Whole>,
-    /// How many the run may delete. `None` if that is all of them.
+    /// The run may delete at most this many entries. `None` if that is all of them.
     pub most: Option<usize>,
-    /// Those that wait for the next run, because of that.
+    /// These entries wait for the next run, because of `most`.
     pub deferred: BTreeSet<String>,
-    /// Entries whose resources a later deployment records, and their parts. That state is their trace, so they leave the list.
+    /// A later deployment records the resources of these entries, or the resources whose parts they are. That state now shows
+    /// them, so they leave the list.
     pub adopted: BTreeSet<String>,
-    /// The states that need each entry now. It lacks the entries that no state needs or needed.
+    /// Maps each entry to the states that need it now. It lacks the entries that no state needs or needed.
     pub users: BTreeMap<String, BTreeSet<String>>,
-    /// Entries that a mark lets stay for data about which Ebb cannot ask AWS.
+    /// A mark retains these entries for data about which Ebb cannot ask AWS.
     pub unasked: BTreeSet<String>,
-    /// Entries that stay only because another entry of their resource decides.
+    /// These entries stay only because another entry of their resource decides.
     pub left_again: BTreeSet<String>,
-    /// Entries that lack an option, and would stay with it, too.
+    /// These entries lack an option, and would stay with it, too.
     pub stay_anyway: BTreeSet<String>,
-    /// The keys of the marks that can name entries of this list.
+    /// Lists the paths of the marks that can name entries of this list.
     pub marks: BTreeSet<String>,
-    /// What `retained.json` has of the entries. The record stores it, so that any call can put it back.
+    /// Holds what `retained.json` has of each entry. The record stores it, so that any call can put it back.
     pub adoptable: BTreeMap<String, Vec<Value>>,
 }
 
-/// The entry that another one configures.
+/// Names the entry that a part configures.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Whole {
     pub id: String,
-    /// Whether nothing is left of the part without it. A managed policy, for example, outlives its role.
+    /// Says whether nothing is left of the part without this whole. A managed policy, for example, outlives its role.
     pub ends_part: bool,
 }
 
 impl LeftoversOfRun {
-    /// The resources of the run, as far as the entries alone tell.
+    /// Returns the resources of the run, as far as the entries alone tell.
     pub fn nodes(&self, stack: &str) -> Vec<Node> {
         let mut nodes = self.unordered_nodes(stack, &Lives::default());
         self.order(&mut nodes, Vec::new());
         nodes
     }
 
-    /// The resources of the run, in the order of `entries`. Their dependencies are those of their states, under the names of the run.
+    /// Returns the resources of the run, in the order of `entries`. Their dependencies are those of their states, under the names
+    /// of the run.
     pub(crate) fn unordered_nodes(&self, stack: &str, lives: &Lives) -> Vec<Node> {
         let resources = self.entries.values().filter(|entry| entry.kind == Kind::Retained);
         let names: BTreeMap<_, _> = resources.map(|entry| ((&entry.run_id, entry.origin()), entry.name_in_run())).collect();
@@ -100,7 +104,7 @@ impl LeftoversOfRun {
         }
     }
 
-    /// The entry, and the parts of it at any depth.
+    /// Returns `id` and the IDs of its parts at any depth.
     pub(crate) fn with_parts<'a>(&'a self, id: &'a str) -> BTreeSet<&'a str> {
         let (mut found, mut next) = (BTreeSet::new(), vec![id]);
         while let Some(whole) = next.pop() {
@@ -111,7 +115,7 @@ impl LeftoversOfRun {
         found
     }
 
-    /// Whether the entry `part` has no row, and says that it configures the entry `whole`.
+    /// Says whether the entry `part` has no row, and says that it configures the entry `whole`.
     pub(crate) fn is_part(&self, part: &str, whole: &str) -> bool {
         let both =
             self.entries.get(part).zip(self.entries.get(whole)).filter(|(entry, _)| part != whole && entry.row_name().is_none());
@@ -119,6 +123,7 @@ impl LeftoversOfRun {
     }
 }
 
+/// Says whether a path of `edges` leads from `from` to `to`.
 fn reaches(edges: &[BTreeSet<usize>], from: usize, to: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
     while let Some(node) = next.pop() {
@@ -130,7 +135,7 @@ fn reaches(edges: &[BTreeSet<usize>], from: usize, to: usize) -> bool {
 }
 
 impl RunRecord {
-    /// Whether AWS has said that the resource of this entry does not exist any more.
+    /// Says whether AWS has said that the resource of this entry does not exist any more.
     pub fn is_leftover_gone(&self, id: &str) -> bool {
         let wholes = &self.traces.listed.wholes;
         let whole_of = |part: &&str| wholes.get(*part).filter(|whole| whole.ends_part).map(|whole| whole.id.as_str());
@@ -140,7 +145,7 @@ impl RunRecord {
         std::iter::successors(Some(id), whole_of).take(wholes.len() + 1).any(is_gone)
     }
 
-    /// The option that would delete this leftover, if it stays only because the request lacks that.
+    /// Returns the option that would delete this leftover, if it stays only because the request lacks that.
     pub fn option_that_deletes(&self, id: &str) -> Option<&'static str> {
         if self.traces.listed.stay_anyway.contains(id) {
             return None;
@@ -155,7 +160,7 @@ impl RunRecord {
         (self.run.may_offer(option) && self.run.allows(RequestOption::DeleteData)).then_some(option)
     }
 
-    /// The due orphans that stay only because the request does not confirm them. No one has chosen to retain these.
+    /// Returns the due orphans that stay only because the request does not confirm them. No one has chosen to retain these.
     pub fn orphans_to_confirm(&self) -> Vec<&str> {
         let mut ids = Vec::new();
         // If a check in AWS has refused its delete, an orphan has a call of its own, with the flag that helps.
@@ -171,7 +176,7 @@ impl RunRecord {
         ids
     }
 
-    /// Whether all the data is gone for which a mark has this entry.
+    /// Says whether all the data is gone that `holder` stands for, so that the entry can leave its mark.
     pub fn has_ended(&self, holder: &Holder) -> bool {
         let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run));
         let has_ended = |(id, entry): (&String, &Entry)| match holder.kind {
@@ -186,7 +191,7 @@ impl RunRecord {
         meant.clone().any(is_certain) && meant.all(has_ended)
     }
 
-    /// Whether this is a request or a dismissal, and its resource is gone.
+    /// Says whether `holder` is a request or a dismissal whose resource is gone.
     pub fn has_outlived(&self, holder: &Holder) -> bool {
         let region = &self.run.region;
         let shows_it = |(id, entry): (&String, &Entry)| {

@@ -1,6 +1,6 @@
-//! The rows of leftovers. A state forgets a resource when its stack is deleted, so the run saves the row first, in cdkd's own
-//! form. The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the worker
-//! read them.
+//! Holds the saved rows of leftovers. A state forgets a resource when its stack is deleted, so the run saves the row first, in
+//! cdkd's own form. The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the
+//! worker read them.
 
 use std::collections::BTreeMap;
 
@@ -13,24 +13,24 @@ use serde_json::value::{RawValue, to_raw_value};
 
 use super::{Entry, WhyEntryStays};
 
-/// The format of an object whose rows have a schema that Ebb knows.
+/// An object has this format if Ebb knows the schema of its rows.
 const WITHOUT_SCHEMA: u64 = 1;
-/// The format of an object with the schema of its rows. An older Ebb cannot read it, and so deletes none of them. A newer format is
-/// neither read nor changed.
+/// An object has this format if it stores the schema of its rows. An older Ebb cannot read it, and so deletes none of them. A
+/// newer format is neither read nor changed.
 const ROWS_VERSION: u64 = 2;
 
-/// Where the row of an entry is.
+/// Says where the row of an entry is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum SavedRow {
-    /// Under this name, in the life of the entry's run.
+    /// The row has this name in the life of the entry's run.
     Under(String),
-    /// Ebb could not save it, or cannot read it. It never deletes such a leftover.
+    /// Ebb could not save the row, or cannot read it. It never deletes such a leftover.
     Missing,
 }
 
-/// The object with the rows of one run. It is also a valid state.
+/// Holds the rows that one run has saved. It is also a valid state.
 #[derive(Serialize, Deserialize, derive_more::Debug)]
 #[debug("Life({} rows)", resources.len())]
 #[serde(rename_all = "camelCase")]
@@ -39,7 +39,7 @@ pub struct Life {
     /// The newest schema among the states that had the rows, if Ebb did not know it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     version: Option<u64>,
-    /// As texts, because the parsed rows of a large state would take many times their size.
+    /// Holds the rows as texts, because the parsed rows of a large state would take many times their size.
     resources: IndexMap<String, Box<RawValue>>,
 }
 
@@ -50,7 +50,8 @@ impl Default for Life {
 }
 
 impl Life {
-    /// `None` for an object that Ebb must leave as it is.
+    /// Parses an object with saved rows. Returns `None` if it is malformed or has an unknown format, and Ebb must then leave it
+    /// as it is.
     pub fn parse(body: &[u8]) -> Option<Life> {
         serde_json::from_slice::<Life>(body).ok().filter(|life| (WITHOUT_SCHEMA..=ROWS_VERSION).contains(&life.ebb_rows_version))
     }
@@ -68,7 +69,8 @@ impl Life {
         self.resources.keys().map(String::as_str)
     }
 
-    /// The first row under a name counts: later, the state may have Ebb's own `Retain` in it.
+    /// Adds a row, unless the life has one under that name. The first row counts: later, the state may have Ebb's own `Retain` in
+    /// it.
     pub(crate) fn add(&mut self, name: String, record: &Value) {
         if let Ok(text) = to_raw_value(record) {
             self.resources.entry(name).or_insert(text);
@@ -82,7 +84,7 @@ impl Life {
         }
     }
 
-    /// Returns whether one of them is new.
+    /// Adds the rows of `more`, and returns whether one of them is new.
     pub fn add_all(&mut self, more: &Life) -> bool {
         self.note_schema(more.version);
         let before = self.resources.len();
@@ -100,12 +102,12 @@ impl Life {
     }
 }
 
-/// The lives of one list, by the IDs of their runs. One that cannot be read is `None`.
+/// Holds the lives of one list, by the IDs of their runs. One that cannot be read is `None`.
 #[derive(Clone, Debug, Default)]
 pub struct Lives(BTreeMap<String, Option<StateDoc>>);
 
 impl Lives {
-    /// `body` is `None` if the bucket does not give the object out.
+    /// Parses and adds the life of the run `run_id`. `body` is `None` if the bucket does not give the object out.
     pub fn add(&mut self, run_id: &str, body: Option<&[u8]>) {
         let is_known =
             |body: &&[u8]| matches!(ebb_model::json::member(body, "ebbRowsVersion"), Some(WITHOUT_SCHEMA..=ROWS_VERSION));
@@ -117,13 +119,13 @@ impl Lives {
         self.0.contains_key(run_id)
     }
 
-    /// The row as its state had it. For a snapshot or backups, that is the row of the deleted resource.
+    /// Returns the row of `entry` as its state had it. For a snapshot or backups, that is the row of the deleted resource.
     pub(crate) fn saved_row(&self, entry: &Entry) -> Option<Row> {
         let row = self.0.get(&entry.run_id)?.as_ref()?.row(entry.row_name()?)?;
         (row.shown_type() == entry.resource_type).then_some(row)
     }
 
-    /// Why the entry stays, if its row has a schema that is not among these.
+    /// Returns why the entry stays, if its row has a schema that is not among `schemas`.
     pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<WhyEntryStays> {
         let life = entry.row_name().and(self.0.get(&entry.run_id)?.as_ref())?;
         let version = life.newer_schema().filter(|schema| schemas.check(Some(*schema)).is_err())?.version;
@@ -134,12 +136,12 @@ impl Lives {
         ))
     }
 
-    /// The lives of a newer schema that Ebb may delete from.
+    /// Returns the lives of a newer schema that Ebb may delete from.
     pub fn with_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
         self.0.values().flatten().filter(move |life| life.newer_schema().is_some() && schemas.check(life.newer_schema()).is_ok())
     }
 
-    /// The entry, which says so if its row cannot be read.
+    /// Returns a copy of the entry, with [`SavedRow::Missing`] if Ebb cannot read its row.
     pub fn checked(&self, entry: &Entry) -> Entry {
         let is_lost = entry.row_name().is_some() && self.saved_row(entry).is_none();
         Entry { saved_row: if is_lost { Some(SavedRow::Missing) } else { entry.saved_row.clone() }, ..entry.clone() }
@@ -147,7 +149,7 @@ impl Lives {
 }
 
 impl Entry {
-    /// The name of its row in the life of its run. `None` if it has no row.
+    /// Returns the name of the entry's row in the life of its run, or `None` if it has no row.
     pub fn row_name(&self) -> Option<&str> {
         match self.saved_row.as_ref()? {
             SavedRow::Under(name) => Some(name),
@@ -156,7 +158,8 @@ impl Entry {
     }
 }
 
-/// The name of an orphan's row. A resource of the state can have the same logical ID.
+/// Returns the name under which Ebb saves an orphan's row. It has a suffix, because a resource of the state can have the same
+/// logical ID.
 pub(crate) fn orphan_key(id: &str) -> String {
     format!("{id}@orphan")
 }

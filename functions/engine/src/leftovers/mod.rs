@@ -1,5 +1,5 @@
-//! What teardowns leave in AWS, and the lasting list of it. A run notes in its record what only the states tell ([`Traces`]),
-//! saves the rows of what stays, and adds its entries to the stack's [`List`] before a state is deleted. A run with
+//! Defines what teardowns leave in AWS, and the lasting list of it. A run notes in its record what only the states tell
+//! ([`Traces`]), saves the rows of what stays, and adds its entries to the stack's [`List`] before a state is deleted. A run with
 //! `onlyLeftovers` is a teardown of these rows.
 //!
 //! For example, a teardown retains the table `Orders` and its key, and saves their rows. Weeks later, a run with `onlyLeftovers`

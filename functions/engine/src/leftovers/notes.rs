@@ -1,4 +1,4 @@
-//! What runs and sweeps of leftovers have learnt about an entry since it was left.
+//! Defines what runs and sweeps of leftovers have learnt about an entry since it was left.
 //!
 //! For example, `Staging` uses a table that a preview left 90 days ago, and the nightly sweep notes that. Someone tears `Staging`
 //! down. The next sweep notes that the use has ended, and its `olderThan` of 14 days counts from then.
@@ -21,20 +21,20 @@ use super::{Entry, LeftBy};
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Notes {
-    /// The states (`prefix/stack/region`) that needed it when a run or a sweep last looked.
+    /// These states (`prefix/stack/region`) needed the leftover when a run or a sweep last looked.
     pub used_by: BTreeSet<String>,
-    /// When a run or a sweep first found that the last of those states does not need it any more.
+    /// Says when a run or a sweep first found that the last of those states does not need the leftover any more.
     pub unused_since: Option<Millis>,
-    /// When a deployment of its stack last asked for its name, and failed.
+    /// Says when a deployment of the stack last asked for the leftover's name, and failed.
     pub wanted_at: Option<Millis>,
-    /// Set if it stayed for an answer of AWS when a run last checked it.
+    /// Has the answer of AWS for which the leftover stayed when a run last checked it.
     #[serde(rename = "keptByAws")]
     pub refused_by_aws: Option<RefusedByAws>,
-    /// Set if it stayed when it was last due, although no one has chosen that.
+    /// Says why the leftover stayed when it was last due, although no one has chosen that.
     pub stuck: Option<Stuck>,
-    /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
+    /// Lists the services that have, or may have, data that this key encrypts. A later run needs their answers.
     pub data_in: BTreeSet<String>,
-    /// For a key: whether a later run may find its data only by its aliases.
+    /// Says whether a later run may find the data of this key only by its aliases.
     pub needs_aliases: bool,
 }
 
@@ -44,9 +44,9 @@ pub struct Notes {
 #[serde(rename_all = "camelCase")]
 pub struct RefusedByAws {
     pub reason: Reason,
-    /// A digest of the run's options. With others, the check may pass.
+    /// Has a digest of the run's options. With others, the check may pass.
     pub options: String,
-    /// When a run first got this answer.
+    /// Says when a run first got this answer.
     pub since: Millis,
 }
 
@@ -55,13 +55,13 @@ pub struct RefusedByAws {
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Stuck {
-    /// For people.
+    /// Tells a person why the leftover stays.
     pub why: String,
-    /// The field of a request that deletes it, such as `confirmResources`. `None` if only a person can.
+    /// Names the field of a request that deletes the leftover, such as `confirmResources`. `None` if only a person can.
     pub way_out: Option<String>,
 }
 
-/// How the users of an entry differ from those in its list. As a difference, it does not undo what another writer has seen.
+/// Says how the users of an entry differ from those in its list. As a difference, it does not undo what another writer has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct UseChange {
     begun: BTreeSet<String>,
@@ -69,7 +69,7 @@ pub(super) struct UseChange {
 }
 
 impl UseChange {
-    /// `None` if nothing has changed.
+    /// Returns how `users` differ from the `noted` ones, or `None` if nothing has changed.
     pub(super) fn detect(noted: &Notes, users: &BTreeSet<String>) -> Option<UseChange> {
         (noted.used_by != *users).then(|| UseChange { begun: users - &noted.used_by, ended: &noted.used_by - users })
     }
@@ -86,7 +86,8 @@ impl UseChange {
 }
 
 impl RefusedByAws {
-    /// Which entries are due, and how long a run waits, changes no answer of AWS.
+    /// Returns a digest of the options that can change the answer of a check. It leaves out which entries are due, and how long a
+    /// run waits.
     pub(super) fn digest_of(options: &Options) -> String {
         let options = Options { only_leftovers: None, lock_wait: 0, resource_timeout: Default::default(), ..options.clone() };
         text::digest(json!(Vec::from_iter(options.given())).to_string().as_bytes()).chars().take(16).collect()
@@ -94,7 +95,7 @@ impl RefusedByAws {
 }
 
 impl Entry {
-    /// Why it is too young for the request, for people. `None` if it is old enough.
+    /// Tells a person why the leftover is too young for the request. Returns `None` if it is old enough.
     pub fn too_young(&self, run: &Run) -> Option<String> {
         if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) {
             return Some(format!("it is too young: it was left on {}", words::in_utc(self.left_at)));
@@ -108,12 +109,12 @@ impl Entry {
         })
     }
 
-    /// When its time to undo has last begun.
+    /// Returns when the leftover's time to undo has last begun.
     pub fn last_wanted(&self) -> Millis {
         self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(0).max(self.left_at)
     }
 
-    /// Whether the request asks for an age, and a state has needed it within that time.
+    /// Says whether the request asks for an age, and a state has needed the leftover within that time.
     pub(crate) fn was_used_lately(&self, run: &Run) -> bool {
         let Some(OnlyLeftovers::Before(time)) = run.options.only_leftovers else { return false };
         // A confirmation overrides a grant, so that grant must not make it too young.
@@ -123,17 +124,17 @@ impl Entry {
         is_recent && time < run.timestamp && !run.is_in_sweep_started_at(time)
     }
 
-    /// The last answer of AWS that has let it stay, if this request would get the same.
+    /// Returns the last answer of AWS for which the leftover has stayed, if this request would get the same.
     pub(crate) fn refused_by_aws(&self, run: &Run) -> Option<&RefusedByAws> {
         self.notes.refused_by_aws.as_ref().filter(|refused| refused.options == RefusedByAws::digest_of(&run.options))
     }
 
-    /// Whether a sweep with this request calls a person for it.
+    /// Says whether a sweep with this request reports that the leftover needs attention.
     pub fn calls_in(&self, run: &Run) -> bool {
         self.stuck().is_some() && (self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment())
     }
 
-    /// Why it needs attention. A choice or a use that came after the note ends that.
+    /// Returns why the leftover needs attention, if it does. A choice or a use that came after the note ends that.
     pub fn stuck(&self) -> Option<&Stuck> {
         let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
         if is_chosen || !self.notes.used_by.is_empty() || self.is_routine() {

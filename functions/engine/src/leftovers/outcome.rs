@@ -1,4 +1,5 @@
-//! What a run with `onlyLeftovers` has found about a due entry that stays: whether AWS has refused its delete, and whether it needs attention.
+//! Works out what a run with `onlyLeftovers` has found about a due entry that stays: whether AWS has refused its delete, and
+//! whether it needs attention.
 //!
 //! For example, a list has a topic of which AWS does not say when it was created, and a bucket that someone has dismissed. Both
 //! stay. The topic needs attention, because no one has chosen to save it.
@@ -23,7 +24,7 @@ pub(super) struct Outcome {
 }
 
 impl Outcome {
-    /// `None` if the run has learnt nothing new about the entry `id`.
+    /// Returns what the run has learnt about the entry `id`, or `None` if that is nothing new.
     pub(super) fn from_record(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
         let (run, row) = (&record.run, record.resources.get(id)?);
         // What no option deletes is due only for a request that wants everything gone.
@@ -61,12 +62,14 @@ impl Outcome {
     }
 }
 
-/// The code with which its check has refused the delete. The worker also refuses what has changed in the list during the run.
+/// Returns the code with which the check of `row` has refused the delete. The worker also refuses what has changed in the list
+/// during the run.
 fn refusal(row: &ResourceRecord) -> Option<Code> {
     let Some(Preflight::Refuses { reason, .. }) = row.preflight_result else { return None };
     (row.has_reason(reason) && !matches!(reason, Code::Retained | Code::RetainedByRequest)).then_some(reason)
 }
 
+/// Returns the note that a check has refused the delete. If the entry has the same refusal already, that keeps its date.
 fn refused_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Option<RefusedByAws> {
     let reason = refusal(row)?;
     let known = entry.refused_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
@@ -74,6 +77,7 @@ fn refused_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Op
     Some(known.unwrap_or(RefusedByAws { reason: reason.into(), options, since: record.at }))
 }
 
+/// Returns why a retained leftover needs attention, and which field of a request deletes it. Returns `None` if it needs none.
 fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> Option<Stuck> {
     let listed = &record.traces.listed;
     // A part stays with its whole, which needs attention in its place.
@@ -111,7 +115,8 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     Some(Stuck { why, way_out: way_out.filter(|field| record.run.may_offer(field)).map(str::to_owned) })
 }
 
-/// Whether something that stays needs it. An orphan counts only if someone has chosen it, because one command confirms both.
+/// Says whether something that stays needs the leftover `id`. An orphan counts only if someone has chosen it, because one command
+/// confirms both.
 pub(super) fn is_held(record: &RunRecord, id: &str) -> bool {
     let listed = &record.traces.listed;
     let holding = listed.holds.iter().filter(|(by, held)| held.contains(id) && !record.is_leftover_gone(by));
@@ -119,7 +124,7 @@ pub(super) fn is_held(record: &RunRecord, id: &str) -> bool {
         || holding.filter_map(|(by, _)| listed.entries.get(by)).any(|by| !is_undecided_orphan(record, by))
 }
 
-/// Whether it is an orphan that no one has dismissed, and that the request does not retain.
+/// Says whether `entry` is an orphan that no one has dismissed, and that the request does not retain.
 pub(super) fn is_undecided_orphan(record: &RunRecord, entry: &Entry) -> bool {
     entry.cause == Some(LeftBy::Orphan) && !entry.dismissed && !entry.is_named_by(&record.run)
 }

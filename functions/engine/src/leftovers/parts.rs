@@ -10,7 +10,8 @@ use crate::Node;
 use crate::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives, Whole};
 use crate::retention::needs::{Link, Links};
 
-/// For each part `among` the nodes: the resource that it configures, or with which AWS deletes it, and the link between them.
+/// Maps each part `among` the nodes to the resource that it configures, or with which AWS deletes it, and to the link between
+/// them.
 pub(super) fn wholes(links: &Links<'_>, nodes: &[Node], among: &[usize]) -> BTreeMap<usize, (usize, Link)> {
     let mut wholes = BTreeMap::new();
     for &whole in among {
@@ -33,7 +34,8 @@ pub(super) fn wholes(links: &Links<'_>, nodes: &[Node], among: &[usize]) -> BTre
     wholes
 }
 
-/// Only CDK's own handlers are known to work on nothing else. What has data of its own is no part, unless that is the cluster's.
+/// Says whether a resource of the type `part` counts as a part by this link. Only CDK's own handlers are known to work on nothing
+/// else. What has data of its own is no part, unless that is the cluster's.
 fn belongs(part: &str, link: Link) -> bool {
     match ebb_catalog::is_custom_resource(part) {
         true => ebb_catalog::helpers::find(part).is_some(),
@@ -41,7 +43,7 @@ fn belongs(part: &str, link: Link) -> bool {
     }
 }
 
-/// The parts among the entries, by their IDs in the run. A part and its whole are of one life.
+/// Maps each part among the entries to its whole, by their IDs in the run. A part and its whole are of one life.
 pub(super) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
     let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
     let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over();
@@ -60,6 +62,7 @@ pub(super) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> B
     found
 }
 
+/// Says whether nothing is left of this part once its whole is gone.
 fn ends_with_whole(Node { row, .. }: &Node, link: Link, region: &str) -> bool {
     match link {
         // An inline policy can be in several roles.
@@ -69,8 +72,8 @@ fn ends_with_whole(Node { row, .. }: &Node, link: Link, region: &str) -> bool {
     }
 }
 
-/// An entry without a row names the resource that it is a part of. If Ebb cannot ask AWS about the part, it counts as gone when
-/// that resource is.
+/// Maps each part without a saved row to its whole. An entry without a row names the resource that it is a part of. If Ebb cannot
+/// ask AWS about the part, it counts as gone when that resource is.
 fn without_rows(listed: &LeftoversOfRun) -> BTreeMap<String, Whole> {
     let service = |entry: &Entry| entry.resource_type.rsplit_once("::").map(|(service, _)| service.to_owned());
     let parts = listed.entries.iter().filter(|(_, entry)| entry.facts.part_of.is_some());
@@ -81,7 +84,7 @@ fn without_rows(listed: &LeftoversOfRun) -> BTreeMap<String, Whole> {
     parts.filter_map(whole).collect()
 }
 
-/// The outermost entry of which `entry` is a part, if both have their rows. `lives` need only have the life of `entry`.
+/// Returns the outermost entry of which `entry` is a part, if both have their rows. `lives` need only have the life of `entry`.
 pub fn whole_of<'a>(entry: &Entry, list: &'a List, lives: &Lives, run: &Run) -> Option<&'a Entry> {
     let id = |entry: &Entry| format!("{}/{}", run.stack, entry.name_in_run());
     let life = || list.entries.iter().filter(|other| other.run_id == entry.run_id && other.row_name().is_some());

@@ -1,4 +1,4 @@
-//! An entry as a resource of a run, and whether a request lets the run delete it.
+//! Turns an entry into a resource of a run, and says whether a request lets the run delete it.
 
 use std::borrow::Cow;
 
@@ -22,12 +22,12 @@ const LONGEST_WAITING_PERIOD: u32 = 30;
 
 pub(crate) const ONLY_IF_CONFIRMED: &str = "Ebb never deletes it, unless confirmResources names it";
 
-/// How long AWS waits before it deletes a key of this run, for people.
+/// Tells a person how long AWS waits before it deletes a key of this run.
 pub(crate) fn waiting_period(run: &Run) -> String {
     if run.is_of_leftovers() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
 }
 
-/// How many days AWS waits before it deletes a key with this record. `None` for any other resource.
+/// Returns how many days AWS waits before it deletes a key with this record. `None` for any other resource.
 pub(super) fn waiting_days(row: &Row) -> Option<u64> {
     let longest = u64::from(LONGEST_WAITING_PERIOD);
     let recorded =
@@ -35,16 +35,16 @@ pub(super) fn waiting_days(row: &Row) -> Option<u64> {
     is_kms_key(&row.resource_type).then(|| recorded.filter(|days| (7..=longest).contains(days)).unwrap_or(longest))
 }
 
-/// Why a key that this run has deleted is still there.
+/// Tells a person why a key that this run has deleted is still there.
 pub fn why_key_waits(run: &Run) -> String {
     format!("AWS deletes the key after a waiting period of {}. Until then you can cancel that", waiting_period(run))
 }
 
-/// Why a leftover stays.
+/// Says why a leftover stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WhyEntryStays {
     pub code: Code,
-    /// For people.
+    /// Gives the reason in words for a person.
     pub why: String,
 }
 
@@ -55,17 +55,17 @@ impl WhyEntryStays {
 }
 
 impl Entry {
-    /// The stack, which can be a nested one, and the logical ID.
+    /// Returns the stack that had the leftover, which can be a nested one, and the logical ID.
     pub fn origin(&self) -> (&str, &str) {
         split_id("", &self.id)
     }
 
-    /// Its logical ID in a run: `Orders@left-1a2b3c4d5e6f`.
+    /// Returns the leftover's logical ID in a run: `Orders@left-1a2b3c4d5e6f`.
     pub fn name_in_run(&self) -> String {
         Remnant::leftover_id(self.origin().1, &self.key())
     }
 
-    /// The type and the ID under which AWS has it. `None` if the entry is not enough to address it.
+    /// Returns the type and the ID under which AWS has the leftover, or `None` if the entry is not enough to address it.
     fn address(&self) -> Option<(&str, &str)> {
         let address = match self.kind {
             Kind::FinalSnapshot => (copies::snapshot_of(&self.resource_type)?, &*self.physical_id),
@@ -80,7 +80,7 @@ impl Entry {
         Some(address).filter(|(_, id)| !id.is_empty())
     }
 
-    /// Whether Ebb can ask AWS if it still exists. For that, an old entry needs no proof.
+    /// Says whether Ebb can ask AWS if the leftover still exists. For that, an old entry needs no proof.
     pub fn can_be_asked(&self) -> bool {
         let is_in_aws = matches!(ebb_catalog::find(&self.resource_type).method, Method::Provider | Method::CloudControl);
         let has_properties = self.row_name().is_some() || !self.facts.inferred.is_empty() && self.is_account_setting();
@@ -96,11 +96,13 @@ impl Entry {
         ebb_catalog::is_account_setting(&self.resource_type)
     }
 
-    /// The resource of a run, from its saved row. Its policy is `Delete` or `Snapshot`: [`Entry::bar`] says whether it stays.
+    /// Returns the leftover as a resource of a run, from its saved row in `lives`. Its policy is `Delete` or `Snapshot`:
+    /// [`Entry::bar`] says whether it stays.
     pub fn row_in(&self, lives: &Lives) -> Row {
         self.row_from(lives.saved_row(self))
     }
 
+    /// Returns the leftover as a resource of a run, from its `saved` row, or from the entry alone if there is none.
     pub(crate) fn row_from(&self, saved: Option<Row>) -> Row {
         let mut row = self.row();
         let Some(mut saved) = saved else { return row };
@@ -121,7 +123,8 @@ impl Entry {
         Row { logical_id: row.logical_id, remnant: row.remnant, retained_by_request: false, ..saved }
     }
 
-    /// What a state would record, as far as the entry alone tells. Where that is not enough, it asks for a final snapshot.
+    /// Returns the row that a state would record for the leftover, as far as the entry alone tells. Where that is not enough, it
+    /// asks for a final snapshot.
     pub fn row(&self) -> Row {
         // Under the type of its database, a snapshot must never reach a provider.
         let unaddressed = (&*self.resource_type, if self.is_copy() { "" } else { &*self.physical_id });
@@ -151,7 +154,8 @@ impl Entry {
         }
     }
 
-    /// A resource without any property may name every other one. The entry says exactly what it needs.
+    /// Returns the properties for a row that is made from the entry alone. They are never empty, because a resource without any
+    /// property may name every other one, and the entry says exactly what it needs.
     fn properties(&self) -> Map<String, Value> {
         let mut properties = Map::from_iter([("Description".to_owned(), json!(""))]);
         properties.extend(self.facts.inferred.clone());
@@ -161,7 +165,7 @@ impl Entry {
         properties
     }
 
-    /// Whether `retainResources` names it: alone, or with all that its resource has left.
+    /// Says whether `retainResources` names the leftover: alone, or with all that its resource has left.
     pub fn is_named_by(&self, run: &Run) -> bool {
         // Its name takes two digests, and a sweep asks this for thousands of entries.
         if run.retain_resources.is_empty() {
@@ -171,12 +175,13 @@ impl Entry {
         run.retains(stack, logical_id) || run.retains(&run.stack, &self.name_in_run())
     }
 
-    /// Whether `confirmResources` names it. That lifts a dismissal and an earlier `retainResources`.
+    /// Says whether `confirmResources` names the leftover. That lifts a dismissal and an earlier `retainResources`.
     pub fn is_confirmed_by(&self, run: &Run) -> bool {
         !run.confirm_resources.is_empty() && run.confirms_id(&run.stack, &self.name_in_run())
     }
 
-    /// Its cause without `retainResources`. If the entry does not tell, the one that needs the most options counts.
+    /// Returns the cause that the leftover would have without `retainResources`. If the entry does not tell, the one that needs
+    /// the most options counts.
     pub(crate) fn usual_cause(&self) -> Option<LeftBy> {
         match self.cause? {
             LeftBy::RetainResources => Some(self.facts.usual_cause.unwrap_or(LeftBy::DeletionPolicy)),
@@ -184,7 +189,7 @@ impl Entry {
         }
     }
 
-    /// Why no option deletes it.
+    /// Returns why no option deletes the leftover, or `None` if Ebb can delete it.
     pub fn never(&self) -> Option<WhyEntryStays> {
         let never = |code, why: &str| Some(WhyEntryStays::new(code, format!("Ebb never deletes it: {why}")));
         let requested = |why: &str| Some(WhyEntryStays::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {why}")));
@@ -228,7 +233,7 @@ impl Entry {
         }
     }
 
-    /// Why this request does not delete it, as far as the entry tells. `None` if it may.
+    /// Returns why this request does not delete the leftover, as far as the entry tells, or `None` if it may.
     pub fn bar(&self, run: &Run) -> Option<WhyEntryStays> {
         if self.is_named_by(run) {
             return Some(WhyEntryStays::new(Code::RetainedByRequest, "retained by retainResources"));
@@ -236,7 +241,7 @@ impl Entry {
         self.after_confirmation(run).bar_of_cause(run)
     }
 
-    /// The entry without the causes that the request's confirmation ends. It still needs the usual options.
+    /// Returns the entry without the causes that the request's confirmation ends. It still needs the usual options.
     pub(super) fn after_confirmation(&self, run: &Run) -> Cow<'_, Entry> {
         if !self.is_confirmed_by(run) {
             return Cow::Borrowed(self);
@@ -253,6 +258,7 @@ impl Entry {
         Cow::Owned(Entry { dismissed: false, cause, ..self.clone() })
     }
 
+    /// Returns why the leftover stays for its cause, its age or a missing option, or `None` if the request may delete it.
     fn bar_of_cause(&self, run: &Run) -> Option<WhyEntryStays> {
         let stays = |why: &str| Some(WhyEntryStays::new(Code::Retained, why));
         self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {
@@ -273,7 +279,8 @@ impl Entry {
         })
     }
 
-    /// The field with which a person deletes an orphan that has a saved row. It also needs the options for retained data.
+    /// Returns the field with which a person deletes an orphan that has a saved row, if the guardrails allow that. The delete
+    /// also needs the options for retained data.
     pub(super) fn way_out_of_orphan(&self, run: &Run) -> Option<String> {
         let is_allowed = [RequestOption::ConfirmResources, RequestOption::DeleteData, RequestOption::DeleteRetained]
             .iter()
@@ -281,7 +288,7 @@ impl Entry {
         (self.facts.confirmable && is_allowed).then(|| RequestOption::ConfirmResources.field().to_owned())
     }
 
-    /// The option without which it stays. `deleteRetained` needs `deleteData`, too.
+    /// Returns the option without which the leftover stays. `deleteRetained` needs `deleteData`, too.
     pub fn option(&self) -> Option<&'static str> {
         match self.usual_cause()? {
             LeftBy::NeededByData | LeftBy::NeededByStack => Some(RequestOption::DeleteData.field()),
@@ -291,7 +298,7 @@ impl Entry {
         }
     }
 
-    /// That option, unless the request has it.
+    /// Returns the option without which the leftover stays, unless the request has it.
     pub(crate) fn missing_option(&self, run: &Run) -> Option<&'static str> {
         self.option().filter(|&option| {
             if option == RequestOption::DeleteData.field() { !run.options.delete_data } else { !run.options.delete_retained }

@@ -1,4 +1,4 @@
-//! What a run has to store before a state forgets it: the rows of what may become a leftover.
+//! Finds what a run has to store before a state forgets it: the rows of what may become a leftover.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::marks::holder::{Holder, HolderKind};
 use crate::retention::needs::{aliases, key_id, keys_named_by, why_copy_stays};
 use crate::{Graph, Node, RunRecord};
 
-/// The rows that the run has not saved yet: of what it retains, of what leaves a snapshot or backups, and of the orphans.
+/// Returns the rows that the run has not saved yet: of what it retains, of what leaves a snapshot or backups, and of the orphans.
 /// `states` are by stack.
 pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) -> Life {
     let (mut life, aliases) = (Life::default(), aliases(graph));
@@ -41,12 +41,14 @@ pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &
     life
 }
 
+/// Says whether the run does not retain `node`, and its delete leaves a snapshot or backups.
 fn leaves_copy(record: &RunRecord, node: &Node) -> bool {
     let goes = record.resources.get(&node.id).is_some_and(|row| row.status != crate::Status::Retained);
     goes && why_copy_stays(&record.run, node).is_some()
 }
 
-/// A snapshot has the key itself, and the run may delete the alias.
+/// Replaces each of the `aliases` in `value` with the ID of its key. A snapshot has the key itself, and the run may delete the
+/// alias.
 fn resolve_aliases(value: &mut Value, aliases: &BTreeMap<&str, &str>) {
     match value {
         Value::String(text) => {
@@ -60,7 +62,8 @@ fn resolve_aliases(value: &mut Value, aliases: &BTreeMap<&str, &str>) {
     }
 }
 
-/// For a run with `onlyLeftovers`: the keys, by ID or alias, that the final snapshots and backups of its deletes will need.
+/// Maps each key, by ID or alias, to the entries for the final snapshots and backups that will need it after the deletes of a run
+/// with `onlyLeftovers`.
 pub fn copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (mut needed, aliases) = (BTreeMap::<String, Vec<Holder>>::new(), aliases(graph));
     for node in graph.nodes().iter().filter(|node| leaves_copy(record, node)) {

@@ -1,4 +1,4 @@
-//! Leftovers in a few words: `1 bucket, 2 tables, up to 6 log groups`.
+//! Sums up leftovers in a few words: `1 bucket, 2 tables, up to 6 log groups`.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::RunRecord;
 const LOGS: &str = "log group";
 const OTHER: &str = "other resource";
 
-/// What people call a resource of this type: `table`, `DB cluster`. It is safe to display.
+/// Returns what people call a resource of this type: `table`, `DB cluster`. The text is safe to display.
 pub fn noun(resource_type: &str) -> String {
     let letters: Vec<char> = resource_type.rsplit("::").next().unwrap_or_default().chars().collect();
     let mut words = String::new();
@@ -44,7 +44,7 @@ impl Entry {
         }
     }
 
-    /// `table Orders`, or `snapshot of Db`.
+    /// Puts the leftover's noun before `name`: `table Orders`, or `snapshot of Db`.
     pub fn with_noun(&self, name: &str) -> String {
         match self.kind {
             Kind::FinalSnapshot => format!("snapshot of {name}"),
@@ -63,7 +63,7 @@ impl Entry {
     }
 }
 
-/// Numbers of leftovers, by words for people such as `table` and `log group`. AWS may not have made each log group.
+/// Counts leftovers by words for people, such as `table` and `log group`. AWS may not have made each log group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(transparent)]
@@ -79,7 +79,7 @@ impl Tally {
         tally
     }
 
-    /// What a run adds to its list or leaves in it, without what AWS deletes by itself.
+    /// Counts what a run adds to its list or leaves in it, without what AWS deletes by itself.
     pub fn left_by(record: &RunRecord) -> Tally {
         let listed = &record.traces.listed;
         let mut left = Update::from_record(record).left;
@@ -103,12 +103,12 @@ impl Tally {
         self.0.is_empty()
     }
 
-    /// The entries of a list: `2 tables, 6 log groups`.
+    /// Describes the entries of a list: `2 tables, 6 log groups`.
     pub fn listed(&self) -> String {
         self.in_words("")
     }
 
-    /// What exists: `2 tables, up to 6 log groups`.
+    /// Describes what exists in AWS: `2 tables, up to 6 log groups`.
     pub fn in_aws(&self) -> String {
         self.in_words("up to ")
     }
@@ -126,6 +126,7 @@ impl Tally {
     }
 }
 
+/// Returns the number with its noun, in the plural if needed: `1 table`, `2 repositories`.
 pub(crate) fn counted(n: usize, noun: &str) -> String {
     match noun.strip_suffix("ry") {
         _ if n == 1 => format!("1 {noun}"),

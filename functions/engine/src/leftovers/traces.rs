@@ -1,5 +1,5 @@
-//! What a run notes in its record about the things that it may leave. The states do not tell it later, because deleted resources
-//! leave them.
+//! Defines what a run notes in its record about the things that it may leave. The states do not tell it later, because deleted
+//! resources leave them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,17 +35,17 @@ pub struct Traces {
     pub arns: BTreeMap<String, String>,
     /// The retained resources and the data whose names the next deployment needs.
     pub fixed_names: BTreeSet<String>,
-    /// For the keys: how many days AWS waits before it deletes each.
+    /// Says for each key how many days AWS waits before it deletes it.
     pub waiting_days: BTreeMap<String, u64>,
-    /// Set unless cdkd's events show a successful deployment of this life: the resources that its failed ones have created.
+    /// Lists the resources that the failed deployments of this life have created. `None` if cdkd's events show a successful one.
     pub created_in_vain: Option<BTreeSet<String>>,
     /// The creates of failed deployments that may have met a leftover.
     pub tried_creates: Vec<TriedCreate>,
-    /// Resources of which AWS retains backups that are no final snapshot.
+    /// AWS retains backups of these resources that are no final snapshot.
     pub backups: BTreeSet<String>,
-    /// Resources of which AWS has snapshots or backups that the run has not made.
+    /// AWS has, or may have, snapshots or backups of these resources that the run has not made.
     pub other_copies: BTreeMap<String, OtherCopies>,
-    /// What the keys of the run encrypt, as far as AWS has anything to say.
+    /// Says what the keys of the run encrypt, as far as AWS has anything to say.
     pub key_uses: BTreeMap<String, KeyUse>,
     pub orphans: Vec<ResourceAddress>,
     /// The log groups that AWS makes for the resources, by name.
@@ -53,53 +53,55 @@ pub struct Traces {
     /// The deletes of these groups, by [`LogGroup::task_id`]. They begin when all resources are settled. They are not among the
     /// resources, because no state records them: one that fails does not block the delete of the state.
     pub log_deletes: BTreeMap<String, ResourceRecord>,
-    /// What a later delete needs, for the resources that are retained or can leave a snapshot or backups.
+    /// Holds what a later delete needs, for the resources that are retained or can leave a snapshot or backups.
     pub facts: BTreeMap<String, Facts>,
-    /// What the stack has had, and no state records.
+    /// Lists what the stack has had, and no state records.
     pub candidates: Vec<Candidate>,
     /// The keys that only old versions of the states name for the recorded data.
     pub earlier_keys: EarlierKeys,
     /// The data outside the run that needs a key, where only the run's records or old versions of states show that.
     #[serde(rename = "writtenBuckets")]
     pub outside_data: Vec<OutsideData>,
-    /// Whether the stack's first deployment has written no state.
+    /// Says whether the stack's first deployment has written no state.
     pub is_without_state: bool,
-    /// Only in a record of an earlier release: what deployments have dropped from the states. Now `candidates` has them.
+    /// Lists what deployments have dropped from the states, but only in a record of an earlier release. Now `candidates` has
+    /// them.
     pub dropped: Vec<Behind>,
-    /// In a run with `onlyLeftovers`: the list.
+    /// Holds the list of a run with `onlyLeftovers`.
     pub listed: LeftoversOfRun,
     /// The names of the rows that the run has tried to save, each with whether that has worked.
     pub saved_rows: BTreeMap<String, bool>,
-    /// The keys of the marks that say which resources of other stacks each resource needs.
+    /// Maps each resource to the paths of the marks that say which resources of other stacks it needs.
     pub marks: BTreeMap<String, BTreeSet<String>>,
-    /// For the resources of other stacks that reasons and warnings name.
+    /// Has the short names of the resources of other stacks that reasons and warnings name.
     pub names_of_others: ShortNames,
     /// The resources that had a mark when the run began.
     pub marked: BTreeSet<String>,
-    /// Only in a record of an earlier release: the groups that `deleteLogs` spares, each with its writer. Now `log_groups` has them.
+    /// Maps each group that `deleteLogs` spares to its writer, but only in a record of an earlier release. Now `log_groups` has
+    /// them.
     pub own_log_groups: BTreeMap<String, String>,
 }
 
-/// Something in AWS that no state records. Ebb lists it, and never deletes it.
+/// Describes something in AWS that no state records. Ebb lists it, and never deletes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Behind {
-    /// `stack/LogicalId` of the resource that it belonged to.
+    /// Has the `stack/LogicalId` of the resource that this leftover belonged to.
     pub id: String,
     #[serde(rename = "type")]
     pub resource_type: String,
     pub physical_id: String,
-    /// For people.
+    /// Tells a person why it is left.
     pub why: String,
 }
 
-/// A resource in AWS. The texts are display-safe.
+/// Names a resource in AWS. The texts are display-safe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ResourceAddress {
-    /// `stack/LogicalId`.
+    /// Names the resource as `stack/LogicalId`.
     pub id: String,
     #[serde(rename = "type")]
     pub resource_type: String,
@@ -107,7 +109,7 @@ pub struct ResourceAddress {
 }
 
 impl Traces {
-    /// From the first record of a run, its resources, and its states by stack.
+    /// Takes the traces from the first record of a run, its resources, and its states by stack.
     pub fn from_first_record(record: &RunRecord, nodes: &[Node], states: &BTreeMap<&str, &StateDoc>) -> Traces {
         let left =
             |state: &StateDoc| [state.orphan_rows(), state.doubtful().map(|doubtful| doubtful.row.clone()).collect()].concat();
@@ -137,13 +139,13 @@ impl Traces {
         }
     }
 
-    /// The orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The others are
-    /// candidates.
+    /// Returns the orphans that need an entry of their own, such as custom resources and the doubtful rows of a journal. The
+    /// others are candidates.
     pub(crate) fn other_orphans(&self) -> impl Iterator<Item = &ResourceAddress> {
         self.orphans.iter().filter(|orphan| !self.candidates.iter().any(|candidate| candidate.stands_for(orphan)))
     }
 
-    /// Whether the key stays only for what its own check has found, which the check of the next teardown finds again.
+    /// Says whether the key stays only for what its own check has found, which the check of the next teardown finds again.
     pub(crate) fn is_key_judged_again(&self, id: &str) -> bool {
         self.other_copies.is_empty()
             && self.key_uses.get(id).is_some_and(|found| found.why.is_some() && found.unanswered.is_empty())
@@ -156,6 +158,7 @@ impl Traces {
         }
     }
 
+    /// Retains the log groups that other stacks record, retain or use.
     pub fn retain_logs_of_others(&mut self, others: &NamedLogs, region: &str) {
         self.retain_logs(&WhyLogsStay::OtherStack, |name| others.has_tie(LogTie::Records, name, region));
         self.retain_logs(&WhyLogsStay::RetainedElsewhere, |name| others.has_tie(LogTie::Retains, name, region));
@@ -184,7 +187,8 @@ impl ResourceAddress {
     }
 }
 
-/// The attributes of a custom resource are the answer of its handler, which can be a secret.
+/// Returns the attribute `Arn`, if it is safe to store. The attributes of a custom resource are the answer of its handler, which
+/// can be a secret.
 fn own_arn(row: &Row) -> Option<String> {
     if is_custom_resource(&row.resource_type) {
         return None;
@@ -194,7 +198,7 @@ fn own_arn(row: &Row) -> Option<String> {
 }
 
 impl RunRecord {
-    /// Whether the run deletes the state that has the resource `stack/LogicalId`.
+    /// Says whether the run deletes the state that has the resource `stack/LogicalId`.
     pub(crate) fn is_state_removed(&self, id: &str) -> bool {
         nesting::parts_of(id).and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
     }

@@ -1,4 +1,5 @@
-//! What a run changes in the list of its stack. It depends only on the run record, so every call makes the same update.
+//! Works out what a run changes in the list of its stack. That depends only on the run record, so every call makes the same
+//! update.
 //!
 //! Retained resources are listed right before the state is deleted, orphans then or at the end of the run, and all else at the
 //! end. A key's `pendingDeletion` entry replaces its `retained` one. The daily cleaning or a sweep drops it after 30 days, and
@@ -29,21 +30,22 @@ use crate::{ResourceRecord, RunRecord, Status};
 pub struct Update {
     pub(super) run_id: String,
     pub left: Vec<Entry>,
-    /// What the run has deleted.
+    /// Lists what the run has deleted.
     deleted: Vec<ResourceAddress>,
-    /// In a run with `onlyLeftovers`: the keys of the entries that leave the list, and of those that `retainResources` names.
+    /// Has the keys of the entries that leave the list in a run with `onlyLeftovers`.
     ended: BTreeSet<String>,
+    /// Has the keys of the entries that `retainResources` names in such a run.
     pub(super) requested: BTreeSet<String>,
-    /// The marks that such a run has written for its entries, by their keys.
+    /// Has the paths of the marks that such a run has written, by the keys of its entries.
     pub(super) marks: BTreeMap<String, BTreeSet<String>>,
-    /// What such a run has learnt about its entries, by their keys.
+    /// Holds what such a run has learnt about its entries, by their keys.
     pub(super) uses: BTreeMap<String, UseChange>,
     pub(super) outcomes: BTreeMap<String, Outcome>,
     pub(super) retained_logs: BTreeSet<String>,
     pub(super) tried_creates: Vec<TriedCreate>,
-    /// Whether the stack's state is deleted.
+    /// Says whether the stack's state is deleted.
     pub(super) ends_stack: bool,
-    /// Whether the request deletes things of the kinds that teardowns leave, or the run has written the list ahead.
+    /// Says whether the request deletes things of the kinds that teardowns leave, or the run has written the list ahead.
     cleans_up: bool,
 }
 
@@ -103,8 +105,8 @@ impl Update {
         }
     }
 
-    /// What the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes that without a run, and
-    /// without a lock. It adds no entry.
+    /// Returns the update with what the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes
+    /// that without a run, and without a lock. It adds no entry.
     pub fn from_bucket_alone(record: &RunRecord) -> Update {
         let listed = &record.traces.listed;
         let new_marks = |(id, paths): (&String, &BTreeSet<String>)| {
@@ -125,7 +127,8 @@ impl Update {
         }
     }
 
-    /// The log groups that a resource retains which the run is about to delete. Afterwards only the list would say so.
+    /// Returns the update that a run writes before it deletes anything. It has the log groups that a resource retains which the
+    /// run is about to delete. Afterwards only the list would say so.
     pub fn ahead_of(record: &RunRecord) -> Update {
         let groups =
             record.traces.log_groups.iter().filter(|(_, group)| matches!(group.kept, Some(WhyLogsStay::LogRetention(_))));
@@ -136,7 +139,8 @@ impl Update {
         }
     }
 
-    /// Whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have deleted.
+    /// Says whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have
+    /// deleted.
     pub fn is_needed(&self) -> bool {
         let sets = [&self.retained_logs, &self.ended, &self.requested];
         !self.left.is_empty()
@@ -148,12 +152,12 @@ impl Update {
             || self.cleans_up && !self.deleted.is_empty()
     }
 
-    /// Whether the run looks for the entries of what it has deleted or found gone.
+    /// Says whether the run looks for the entries of what it has deleted or found gone.
     pub fn may_end_entries(&self) -> bool {
         !self.ended.is_empty() || self.cleans_up && !self.deleted.is_empty()
     }
 
-    /// Whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
+    /// Says whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
     pub fn removes(&self, entry: &Entry) -> bool {
         let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
         // A log group that comes back is another one, so what has retained the deleted one does not count for it.
@@ -163,7 +167,8 @@ impl Update {
             || entry.run_id < self.run_id && self.ends_part(entry)
     }
 
-    /// Only the entry of its whole can end such a part of an earlier life, and this run removes or replaces that entry.
+    /// Says whether `part`, of an earlier life, ends because this run removes or replaces the entry of its whole. Nothing else
+    /// can end an item of a user pool or a helper of CDK.
     fn ends_part(&self, part: &Entry) -> bool {
         let has_deleted = |resource_type: &str, id: &str| {
             self.deleted.iter().any(|it| it.resource_type == resource_type && it.physical_id == id)
@@ -184,6 +189,7 @@ fn is_in_aws(resource_type: &str) -> bool {
     ebb_catalog::find(resource_type).method != ebb_catalog::Method::RecordOnly
 }
 
+/// Makes an entry of this `kind` for the resource `id`, with the cause, the facts and the link that the record has for it.
 fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical_id: &str, why: &str) -> Entry {
     let arn = if kind == Kind::Retained { record.traces.arns.get(id).map(String::as_str) } else { None };
     let noted = record.traces.facts.get(id).cloned().unwrap_or_default();
@@ -244,11 +250,13 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
     }
 }
 
+/// Returns where the row `name` is saved, or `None` if the run has not tried to save it.
 fn saved_row(record: &RunRecord, name: &str) -> Option<SavedRow> {
     let is_saved = *record.traces.saved_rows.get(name)?;
     Some(if is_saved { SavedRow::Under(name.to_owned()) } else { SavedRow::Missing })
 }
 
+/// Lets an orphan whose key is unknown need all keys that the run retains.
 fn with_keys_of_life(record: &RunRecord, mut orphan: Entry) -> Entry {
     if orphan.may_need_any_key() {
         let keys = record.resources.values().filter(|row| row.is_retained() && ebb_catalog::is_kms_key(&row.resource_type));
@@ -257,11 +265,13 @@ fn with_keys_of_life(record: &RunRecord, mut orphan: Entry) -> Entry {
     orphan
 }
 
+/// Makes the entry for an orphan of a deleted state.
 fn not_deleted(record: &RunRecord, orphan: &ResourceAddress, why: &str) -> Entry {
     let listed = entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why);
     with_keys_of_life(record, Entry { saved_row: saved_row(record, &orphan_key(&orphan.id)), ..listed })
 }
 
+/// Makes the entry for a blocker that stays, or for something that a delete has left behind.
 fn left_behind(record: &RunRecord, Behind { id, resource_type, physical_id, why }: &Behind) -> Entry {
     Entry { cause: Some(LeftBy::LeftBehind), ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
 }
@@ -288,7 +298,8 @@ fn entry_for_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
     left
 }
 
-/// A resource that is still in AWS although no state records it any more.
+/// Makes the entry for the resource itself, if it is still in AWS although no state records it any more: it is retained, or a key
+/// in its waiting period.
 fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let new_entry = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
     match row.status {
@@ -309,11 +320,12 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     }
 }
 
+/// Says whether the run lists a final snapshot or backups of the resource `id`.
 pub(super) fn leaves_copy(record: &RunRecord, id: &str) -> bool {
     record.resources.get(id).is_some_and(|row| copy(record, id, row).is_some())
 }
 
-/// The final snapshot or the backups of a resource.
+/// Makes the entry for the final snapshot or the backups of a resource, if it has left any.
 fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let context = &row.callback_context;
     // Such a snapshot exists also if AWS has refused the delete after it.
@@ -339,6 +351,7 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     }
 }
 
+/// Makes the entries for the log groups that the run leaves.
 fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
     left::left_by_run(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
         let mut left = entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why);

@@ -14,7 +14,7 @@ use crate::retention::causes::disposition::Reasons;
 use crate::retention::needs::EmptiedElsewhere;
 use crate::{Fate, Graph, Node, Retention, RunRecord, Status};
 
-/// Whether this entry of its mark retains the resource, whatever its policy says.
+/// Says whether the entry `holder` is a choice that retains the resource `row`, whatever its policy says.
 pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
     let is_data = row.is_data_for_choices();
     match holder.meaning() {
@@ -31,12 +31,13 @@ pub(super) fn binds(holder: &Holder, run: &Run, row: &Row) -> bool {
     }
 }
 
-/// A nested stack has no identity in AWS, and the record of data may show none. Then only the place of its mark tells.
+/// Says whether the choice `holder` applies to `row`. A nested stack has no identity in AWS, and the record of data may show
+/// none. For these, it is enough that the choice is in their mark and may mean them.
 fn is_about(holder: &Holder, row: &Row, region: &str) -> bool {
     if row.is_data_for_choices() { holder.may_be(row, region) } else { holder.is(row, region) }
 }
 
-/// What the resource is retained for, for people.
+/// Tells a person which choice retains the resource: an earlier saving, or that of another stack.
 pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
     let why = holder.reason(path, run);
     match nesting::parts_of(&holder.id) {
@@ -48,7 +49,7 @@ pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
     }
 }
 
-/// The sentence that follows that reason.
+/// Returns the sentence that follows the text of [`describe`], and tells how to delete the resource after all.
 pub(crate) fn way_out(run: &Run, row: &Row) -> &'static str {
     let sentence = if !Fate::recorded(row).is_retained() && ebb_catalog::is_custom_resource(&row.resource_type) {
         ". With confirmResources, a teardown calls the handler all the same"
@@ -80,7 +81,8 @@ pub fn offer_confirmations(record: &mut RunRecord, graph: &Graph, is_needed: imp
     }
 }
 
-/// The handlers that would empty one of the `chosen` stores. A handler that `confirmResources` names is not among them.
+/// Returns the handlers that would empty one of the `chosen` stores, each with the reason of its store. A handler that
+/// `confirmResources` names is not among them.
 pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Reasons) -> Reasons {
     let mut spared = Reasons::new();
     for one in emptied {
@@ -92,7 +94,7 @@ pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Reasons
     spared
 }
 
-/// Adds that the run retains the resource by request, unless it only follows a choice that the mark has.
+/// Notes in `mark` that the run retains the resource by request, unless the run only follows a choice that the mark has.
 pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
     let is_known = |holder: &Holder| match holder.kind {
         HolderKind::Request => is_about(holder, &node.row, &run.region),
@@ -105,7 +107,7 @@ pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
     }
 }
 
-/// Whether this entry of its mark ends, now that the run has deleted the resource.
+/// Says whether `holder`, an entry of the mark of `node`, ends now that the run has deleted `node`.
 pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> bool {
     if !holder.kind.is_choice() {
         return holder.ends_with_marked(&node.row.resource_type);
@@ -114,8 +116,8 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
     is_about(holder, &node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
 }
 
-/// The ID that the run's stack has in its parent, if it is a nested stack and the run has left nothing in it. A person has then named
-/// that very stack, so a choice about it ends.
+/// Returns the ID that the run's stack has in its parent, if it is a nested stack and the run has left nothing in it. A person
+/// has then named that very stack, so a choice about it ends.
 pub fn ended_nested_stack(record: &RunRecord) -> Option<String> {
     let (parent, logical_id) = nesting::split_nested(&record.run.stack)?;
     let is_empty = record.resources.values().all(|row| row.status == Status::Deleted || row.is_retained());

@@ -1,4 +1,5 @@
-//! What the marks of needs mean for a teardown: the marked resource stays, unless the run deletes what needs it and leaves no copy.
+//! Applies the marks of needs to a teardown: the marked resource stays, unless the run deletes what needs it and leaves no
+//! snapshot or backups.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +11,7 @@ use crate::record::same::{Known, Sameness};
 use crate::retention::needs::{Cause, Ending, HowItStays, Links, Survivor, walk, why_copy_stays};
 use crate::{Graph, Node, RunRecord};
 
-/// That the mark `path` of the resource `stack/LogicalId` has an entry that counts.
+/// Says that `holder` needs the resource `id` (`stack/LogicalId`), according to the mark `path`.
 #[derive(Clone, Debug)]
 pub struct MarkedNeed {
     pub id: String,
@@ -18,7 +19,7 @@ pub struct MarkedNeed {
     pub holder: Holder,
 }
 
-/// Finds the entries of marks among the resources of a run.
+/// Finds the resources of a run that entries of marks stand for.
 pub(crate) struct OwnHolders<'a> {
     nodes: &'a [Node],
     region: &'a str,
@@ -30,7 +31,7 @@ impl<'a> OwnHolders<'a> {
         OwnHolders { nodes, region, known: OnceCell::new() }
     }
 
-    /// The position of the resource with whose delete the need would end.
+    /// Returns the position of the resource with whose delete the need of `holder` would end, if the run has that resource.
     pub(crate) fn find(&self, holder: &Holder) -> Option<usize> {
         if !matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) {
             return None;
@@ -40,8 +41,8 @@ impl<'a> OwnHolders<'a> {
     }
 }
 
-/// Retains what the `needs` say, in the first record. A resource whose holder the run deletes is noted instead, so that it waits for
-/// that delete. Returns the retained resources whose marks may end if AWS is asked.
+/// Retains the resources that the `needs` name, in the run's first record. If the run deletes the holder, it notes instead that
+/// the resource waits for that delete. Returns the retained resources whose marks may end if Ebb asks AWS.
 pub(crate) fn retain_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed]) -> Vec<String> {
     let (nodes, run) = (graph.nodes(), &record.run);
     let own = OwnHolders::among(nodes, &run.region);
@@ -84,7 +85,7 @@ pub(crate) fn retain_for_holders(record: &mut RunRecord, graph: &Graph) {
     }
 }
 
-/// The graph in which each resource also depends on what it needs by a mark, so that a failed delete blocks that, too.
+/// Returns the graph in which each resource also depends on what it needs by a mark, so that a failed delete blocks that, too.
 pub fn graph_with_holders(mut graph: Graph, record: &RunRecord) -> Result<Graph> {
     for (holder, needed) in &record.traces.listed.holds {
         for marked in needed {
@@ -102,11 +103,13 @@ pub fn graph_with_holders(mut graph: Graph, record: &RunRecord) -> Result<Graph>
     Ok(graph)
 }
 
+/// Says whether the run retains the resource `id`, or shares it with another stack.
 fn stays(record: &RunRecord, id: &str) -> bool {
     record.resources.get(id).is_some_and(|row| row.is_retained() || row.shared.is_some())
 }
 
-/// As the table of what stays says for [`Cause::Copy`].
+/// Says whether snapshots and backups can need this resource: a key or an option group. The table of what stays says the same for
+/// [`Cause::Copy`].
 pub(super) fn is_needed_by_copies(Node { row, .. }: &Node) -> bool {
     ebb_catalog::is_kms_key(&row.resource_type) || row.resource_type == "AWS::RDS::OptionGroup"
 }
@@ -126,7 +129,7 @@ pub(crate) fn retain(record: &mut RunRecord, graph: &Graph, node: usize, why: &s
     }
 }
 
-/// Whether the graph deletes `from` before `to`.
+/// Says whether the graph deletes `from` before `to`.
 pub(crate) fn reaches(graph: &Graph, from: usize, to: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
     while let Some(node) = next.pop() {

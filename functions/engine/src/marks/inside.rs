@@ -17,7 +17,7 @@ use crate::neighbours::Outside;
 use crate::retention::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, steps};
 use crate::{Graph, Node, RunRecord};
 
-/// The retained resources of the run that others of them need, each with an entry for its mark.
+/// Returns the retained resources of the run that other retained ones need, each with an entry for its mark.
 pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
     let (nodes, links, listed) = (graph.nodes(), Links::from_graph(graph, &record.run.region), &record.traces.listed);
     let is_left_in_aws = |Node { id, row, .. }: &Node| {
@@ -60,12 +60,13 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
     needs.into_iter().map(entry).chain(prepared).collect()
 }
 
-/// Keys and passwords have their marks already.
+/// Says whether `needed` is a key, or the password of the data `by`. These have their marks already.
 fn has_mark_of_data(by: &Node, needed: &Node) -> bool {
     needed.row.resource_type.starts_with("AWS::KMS::") || needed.row.resource_type == SECRET && is_data(&by.row.resource_type)
 }
 
-/// The policy of a bucket stays for the bucket, and not the other way round. But someone can use the stage of an API.
+/// Says whether `part` only configures `whole`, and so does not need it. The policy of a bucket stays for the bucket, and not the
+/// other way round. But someone can use the stage of an API.
 fn only_serves(links: &Links<'_>, part: Survivor, whole: usize, link: Link) -> bool {
     let is = |kind| links.from(whole, kind).contains(&part.node);
     part.cause != Cause::Request && (is(Link::Setting) || is(Link::SecretPart) || link == Link::Uses && is(Link::Configures))

@@ -1,5 +1,5 @@
-//! The one rule for the marks of needs, whether a teardown or a run for leftovers reads them, and whether the need was found
-//! inside a stack or between two.
+//! Decides which entries in the marks of needs count. The rule is the same whether a teardown or a run for leftovers reads them,
+//! and whether the need was found inside a stack or between two.
 //!
 //! For example, a stack retains a database, and so its password. Another stack imports only the password, with the policy
 //! `Delete`. The mark of the password names the database, so the teardown of that stack retains the password, too. If that stack
@@ -32,11 +32,11 @@ use crate::{Fate, Graph, Node, Retention};
 
 const ALIAS: &str = "AWS::KMS::Alias";
 
-/// A resource whose marks are read.
+/// Describes a resource whose marks a run reads.
 pub struct Marked<'a> {
     run: &'a Run,
     resource_type: &'a str,
-    /// For a key: its ID. For an alias: that of its key.
+    /// Has the ID of the key, if the resource is a key or its alias.
     key_id: Option<&'a str>,
     is_confirmed: bool,
 }
@@ -55,7 +55,8 @@ impl<'a> Marked<'a> {
         Marked { run, resource_type: &entry.resource_type, key_id, is_confirmed: entry.are_needs_overridden(run) }
     }
 
-    /// The entries of one of its marks that still say that something needs it. What AWS has found `gone` does not.
+    /// Returns those `holders`, the entries of one of this resource's marks, that still need the resource. An entry that AWS has
+    /// found `gone` does not.
     pub fn needs<'h>(&self, holders: &'h [Holder], gone: &Gone) -> Vec<&'h Holder> {
         let counts = |holder: &&Holder| {
             // A snapshot has the key itself, and does not know the alias.
@@ -73,7 +74,7 @@ impl<'a> Marked<'a> {
     }
 }
 
-/// The ID of a key, or of the key that an alias means.
+/// Returns the ID of a key, or of the key that an alias means.
 pub fn key_of(row: &Row) -> Option<&str> {
     match row.resource_type.as_str() {
         ALIAS => key_id(row.properties.get("TargetKeyId")?.as_str()?),
@@ -82,7 +83,7 @@ pub fn key_of(row: &Row) -> Option<&str> {
     }
 }
 
-/// The ID of a key, or the name of an alias.
+/// Returns the ID of a key, or the name of an alias. Any other resource has none.
 pub fn key_name(row: &Row) -> Option<&str> {
     if !row.resource_type.starts_with("AWS::KMS::") {
         return None;
@@ -90,12 +91,13 @@ pub fn key_name(row: &Row) -> Option<&str> {
     key_id(row.physical_id.as_deref()?)
 }
 
-/// The mark under the ID of a key, if that ends with the key. The replicas of a multi-Region key share theirs.
+/// Returns the path of the mark under the ID of a key, if that mark ends with the key. The replicas of a multi-Region key share
+/// theirs.
 pub fn own_key_mark(row: &Row) -> Option<String> {
     key_name(row).filter(|id| row.resource_type != ALIAS && !id.starts_with("mrk-")).map(needed_key)
 }
 
-/// The marks that data has written for a key or an alias of the run, by the names with which it knew them.
+/// Returns the paths of the marks that data can have written for a key or an alias of the run: one for each name that it has.
 pub fn key_marks(graph: &Graph, node: &Node) -> Vec<String> {
     match key_name(&node.row) {
         None => Vec::new(),
@@ -104,7 +106,8 @@ pub fn key_marks(graph: &Graph, node: &Node) -> Vec<String> {
     }
 }
 
-/// The orphans with data in these states, which are by stack. They stay in AWS whatever their policies say.
+/// Returns the orphans with data, from the `states` of each stack and from the `candidates`. They stay in AWS whatever their
+/// policies say.
 pub fn orphaned_data(states: &BTreeMap<&str, &StateDoc>, candidates: Vec<Node>) -> Vec<Node> {
     let recorded = states.iter().flat_map(|(stack, state)| state.orphaned_data().into_iter().map(|row| Node::new(stack, row)));
     let mut orphans: Vec<Node> = Vec::new();
@@ -119,7 +122,7 @@ pub fn orphaned_data(states: &BTreeMap<&str, &StateDoc>, candidates: Vec<Node>) 
     orphans
 }
 
-/// The IDs of the keys that these resources name only in their `observedProperties`.
+/// Returns the IDs of the keys that these resources name only in their `observedProperties`.
 pub fn only_observed_keys(rows: &[&Row]) -> BTreeSet<String> {
     let observed = rows.iter().flat_map(|row| &row.observed_keys).filter_map(|text| key_id(text));
     let mut keys: BTreeSet<String> = observed.filter(|id| !id.starts_with("alias/")).map(str::to_owned).collect();
@@ -132,12 +135,12 @@ pub fn only_observed_keys(rows: &[&Row]) -> BTreeSet<String> {
     keys
 }
 
-/// What the index has of a state that records this key.
+/// Returns the hash that the index has for a state that records this key.
 pub fn key_hash(key_id: &str) -> Hash {
     hash_of(key_id)
 }
 
-/// What the index has of a state that records this alias.
+/// Returns the hashes that the index has for a state that records this alias.
 pub fn alias_hashes(alias: &str, region: &str) -> BTreeSet<Hash> {
     ebb_model::cdkd::identity::identity_hashes(&ebb_model::cdkd::state::bare_row("", ALIAS, alias), region)
 }

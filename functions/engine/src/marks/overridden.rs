@@ -1,5 +1,5 @@
-//! `confirmResources` overrides the marks of a resource. The plan and the report then name what those marks say, so that no one
-//! deletes a key without seeing which data still needs it, or a table without seeing that a colleague has saved it.
+//! Warns when `confirmResources` overrides the marks of a resource. The plan and the report then name what those marks say, so
+//! that no one deletes a key without seeing which data still needs it, or a table without seeing that a colleague has saved it.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +14,11 @@ use crate::plan::foreseen::Effect;
 use crate::retention::needs::why_copy_stays;
 use crate::{Graph, Node, ResourceRecord, RunRecord};
 
-/// How many needs a warning names.
+/// A warning names at most this many needs.
 const NAMED: usize = 4;
 
-/// Notes the resources that would stay for a choice. As an effect, that also refuses a teardown whose plan is older than the choice.
+/// Notes that the request overrides the choices for which the resources `ids` would stay, and warns if no plan has shown that.
+/// The note is an effect, so it also refuses a teardown whose plan is older than the choice.
 pub fn note_overridden_choices(record: &mut RunRecord, ids: &BTreeSet<String>) {
     let mut names = Vec::new();
     let mut confirmed = None;

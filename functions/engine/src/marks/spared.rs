@@ -9,48 +9,48 @@ use crate::marks::holder::{Gone, Holder, HolderKind};
 use crate::retention::causes::disposition::{Reasons, released};
 use crate::{Fate, Node};
 
-/// A mark of one of the resources.
+/// Holds a mark that was read for one of the run's resources.
 pub struct FoundMark {
-    /// The position of the resource.
+    /// The position of the marked resource among the run's nodes.
     pub node: usize,
     pub path: String,
     pub stored: Vec<Holder>,
-    /// Entries that count as if the mark had them.
+    /// These entries are not stored yet, and count as if the mark had them.
     pub unwritten: Vec<Holder>,
 }
 
-/// What the marks say about the resources of a run.
+/// Holds what the marks say about the resources of a run.
 #[derive(Debug, Default)]
 pub struct Spared {
-    /// Those that `deleteRetained` would delete.
+    /// A mark retains these resources, which `deleteRetained` would otherwise delete.
     pub released: Reasons,
-    /// Those that an earlier choice retains, whatever their policies say.
+    /// An earlier choice retains these resources, whatever their policies say.
     pub requested: Reasons,
-    /// Those that a retained resource of another stack needs.
+    /// A retained resource of another stack needs these resources.
     pub needed: Reasons,
-    /// Those that are the network or the container of such a resource. They stay in the state.
+    /// These resources are the network or the container of a retained resource of another stack. They stay in the state.
     pub occupied: Reasons,
-    /// The resources of a rollback journal that a list of leftovers or `retained.json` names. They have no mark.
+    /// A list of leftovers or `retained.json` names these resources of a rollback journal. They have no mark.
     pub left_on_purpose: Reasons,
-    /// What other data needs, or a resource that the run records itself. The first record decides about these.
+    /// Lists the needs of other data, and those of resources that the run records itself. The first record decides about these.
     pub for_data: Vec<MarkedNeed>,
-    /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
+    /// Someone has dismissed these resources, or has named them in `retainResources`, in any stack and life.
     pub chosen: Reasons,
-    /// All that have a mark.
+    /// Lists all resources that have a mark.
     pub marked: BTreeSet<String>,
 }
 
-/// What the marks say about the log groups of a run's writers.
+/// Holds what the marks say about the log groups to which the resources of a run write.
 #[derive(Debug, Default)]
 pub struct MarkedLogs {
-    /// Those that someone has dismissed, or has named in `retainResources`.
+    /// Someone has dismissed these groups, or has named them in `retainResources`.
     pub chosen: BTreeSet<String>,
-    /// The stacks whose lists may have one of them as retained.
+    /// The lists of these stacks may have one of the groups as retained.
     pub lists: Vec<StackKey>,
 }
 
 impl Spared {
-    /// What is `gone` does not count in a mark.
+    /// Sorts the `nodes` by what their `found` marks say about them. An entry that is `gone` does not count.
     pub fn from_marks(run: &Run, nodes: &[Node], found: Vec<FoundMark>, gone: &Gone) -> Spared {
         let released = released(nodes, run);
         let own = OwnHolders::among(nodes, &run.region);
@@ -90,6 +90,7 @@ impl Spared {
         spared
     }
 
+    /// Files a need under `occupied`, `needed` or `for_data`, by what the holder is and whether the run has it.
     fn add_need(&mut self, run: &Run, own: &OwnHolders<'_>, need: MarkedNeed) {
         let why = with_way_out(&need.holder, &need.path, run);
         match (need.holder.kind == HolderKind::Dependent, own.find(&need.holder)) {
@@ -102,6 +103,7 @@ impl Spared {
     }
 }
 
+/// Tells a person why `holder` retains the resource, and offers `confirmResources` if that would help.
 fn with_way_out(holder: &Holder, path: &str, run: &Run) -> String {
     let offer = run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, a teardown deletes it");
     holder.reason(path, run) + if holder.is_unread() { "" } else { offer }

@@ -4,7 +4,7 @@ use ebb_engine::Graph;
 use ebb_engine::retention::causes::BucketKey;
 use ebb_model::{Bucket, BucketErrorKind, Result};
 
-/// Only a run that would delete a key or an alias sends a request.
+/// Returns the default key of the state bucket. Only a run that would delete a key or an alias sends a request.
 pub(crate) async fn read(bucket: &dyn Bucket, graph: &Graph) -> Result<BucketKey> {
     if !graph.nodes().iter().any(|node| node.fate.is_deleted() && node.row.resource_type.starts_with("AWS::KMS::")) {
         return Ok(BucketKey::None);

@@ -19,7 +19,8 @@ use ebb_store::marks::retained;
 
 use crate::neighbours::may_overlap;
 
-/// Whether the resource of `holder` is a leftover again that is old enough for `run`, and nothing may use it.
+/// Says whether `holder` counted only while a stack used its resource, and that use has ended: the resource is a leftover again
+/// that is old enough for `run`, and nothing may use it.
 pub(crate) async fn has_ended(
     bucket: &dyn Bucket,
     run: &Run,
@@ -53,6 +54,7 @@ pub(crate) async fn has_ended(
     Ok(!users.iter().any(|user| user.is_unread() || user.kind == HolderKind::Dependent && user.stack() != Some(run.key())))
 }
 
+/// Says whether Ebb has once seen a stack use this leftover whose state it may not read now.
 fn has_denied_user(entry: &Entry, states: &AllStates) -> bool {
     for (prefix, state) in &states.denied {
         let stack = format!("{prefix}/{}/", state.listed.stack);

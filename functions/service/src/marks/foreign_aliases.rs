@@ -12,7 +12,7 @@ use crate::neighbours::Neighbourhood;
 
 const ALIAS: &str = "AWS::KMS::Alias";
 
-/// The IDs of the keys that the states of the run's region record for these aliases. Two states can record one alias.
+/// Returns the IDs of the keys that the states of the run's region record for these aliases. Two states can record one alias.
 pub(super) async fn keys_of(at: Neighbourhood<'_>, aliases: &BTreeSet<String>) -> Result<BTreeMap<String, BTreeSet<String>>> {
     let mut keys: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     if aliases.is_empty() {

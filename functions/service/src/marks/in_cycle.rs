@@ -14,6 +14,7 @@ use ebb_store::cdkd::state_file;
 
 use crate::neighbours::Neighbourhood;
 
+/// Adds the warning to a dry run with `goesWith`, if what it retains needs something that one of those stacks would delete.
 pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
     if at.run.dry_run
         && !at.run.goes_with.is_empty()
@@ -24,6 +25,7 @@ pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &
     Ok(())
 }
 
+/// Returns the warning about the first resource that the run's leftovers need and a stack of `goesWith` would delete.
 async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Option<String>> {
     let (outside, keys) = (Outside::from_record(record, graph), unprotected_keys(record, graph));
     if outside.is_none() && keys.is_empty() {
@@ -60,8 +62,8 @@ async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) ->
     Ok(None)
 }
 
-/// The IDs and aliases of the keys that only a mark would protect, such as that of a retained function. The teardown of another
-/// member sees in the states which keys a data store needs, and spares those by itself.
+/// Returns the IDs and aliases of the keys that only a mark would protect, such as that of a retained function. The teardown of
+/// another member sees in the states which keys a data store needs, and spares those by itself.
 fn unprotected_keys(record: &RunRecord, graph: &Graph) -> BTreeSet<String> {
     let is_no_store = |id: &str| record.resources.get(id).is_some_and(|row| !is_store(&row.resource_type));
     let needed = key_holders(record, graph).into_iter();

@@ -44,7 +44,7 @@ pub(crate) async fn add(at: Neighbourhood<'_>, graph: &Graph, data: &[Node], mut
     try_at_once(writes).await.map(drop)
 }
 
-/// Notes which keys the aliases of other stacks mean today.
+/// Notes in `needed` which keys the aliases of other stacks mean today, and adds the entries for the marks of those keys.
 async fn resolve_aliases(at: Neighbourhood<'_>, graph: &Graph, needed: &mut KeyHolders) -> Result<()> {
     let own = needs::aliases(graph);
     let aliases = needed.keys().filter(|name| name.starts_with("alias/") && !own.contains_key(name.as_str())).cloned().collect();
@@ -80,6 +80,7 @@ pub(crate) async fn follow_aliases(bucket: &dyn Bucket, clock: &dyn Clock, recor
     Ok(())
 }
 
+/// Notes in the mark of `alias` that its entries in `region` mean the key `key_id`, unless they name a key already.
 async fn bind(bucket: &dyn Bucket, clock: &dyn Clock, alias: &str, key_id: &str, region: &str) -> Result<()> {
     let edit = |mark: &mut Mark| {
         for mut holder in std::mem::take(&mut mark.holders) {
@@ -92,7 +93,7 @@ async fn bind(bucket: &dyn Bucket, clock: &dyn Clock, alias: &str, key_id: &str,
     marks::change(bucket, clock, &needed_key(alias), edit).await
 }
 
-/// What the marks of the run's keys and aliases say that data needs, with the entries that the run has not written yet.
+/// Returns the needs that the marks of the run's keys and aliases record, including the entries that the run has not written yet.
 pub(crate) async fn needs(
     bucket: &dyn Bucket,
     run: &Run,

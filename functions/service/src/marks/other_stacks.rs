@@ -19,14 +19,14 @@ use ebb_store::{IndexedState, marks, try_at_once};
 
 use crate::neighbours::{Neighbourhood, Others};
 
-/// An entry for the mark `path`. If it cannot be written, the run's resource `id` must stay in its state or list.
+/// Holds an entry for the mark `path`. If Ebb cannot write it, the run's resource `id` must stay in its state or list.
 pub(crate) struct MarkEntry {
     pub(crate) id: String,
     pub(crate) path: String,
     pub(crate) holder: Holder,
 }
 
-/// Resources of the run (`stack/LogicalId`), each with the key of a mark that lists it.
+/// Lists resources of the run (`stack/LogicalId`), each with the path of a mark that has an entry for it.
 pub(super) type Written = Vec<(String, String)>;
 
 /// Counts the resources that stay and may need something outside the run. The count can grow when a neighbour is deployed during
@@ -94,6 +94,7 @@ pub(crate) async fn find(
     find_needs_outside(at, others, record, graph, &[]).await
 }
 
+/// Does the work of [`find`]. If `graph` has only orphans, `stack_nodes` has the stack's own resources.
 async fn find_needs_outside(
     at: Neighbourhood<'_>,
     others: Option<&Others>,
@@ -117,6 +118,7 @@ async fn find_needs_outside(
     Ok(needs)
 }
 
+/// Returns the entries for what `outside` needs in the states and lists of other stacks.
 async fn in_other_stacks(
     at: Neighbourhood<'_>,
     others: Option<&Others>,
@@ -150,6 +152,7 @@ async fn in_other_stacks(
     Ok(in_states.chain(in_lists.into_iter().flatten()).collect())
 }
 
+/// Returns the entries for the marks of the secrets that retained data names by their whole ARNs.
 fn entries_for_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<MarkEntry> {
     let mut needs = Vec::new();
     for (region, secret) in outside.passwords_by_arn() {
@@ -161,6 +164,7 @@ fn entries_for_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Ou
     needs
 }
 
+/// Returns the entries for what `outside` needs in one state. If Ebb cannot read the state, they mark its stack as a whole.
 async fn in_state(
     at: Neighbourhood<'_>,
     record: &RunRecord,
@@ -187,6 +191,7 @@ async fn in_state(
     Ok(needs)
 }
 
+/// Returns the entries for what `outside` needs in one list. If Ebb cannot read the `list`, they mark its stack as a whole.
 async fn in_list(
     at: Neighbourhood<'_>,
     record: &RunRecord,
@@ -212,12 +217,13 @@ fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<M
     entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
 }
 
-/// `node` is a resource of the stack `key`.
+/// Turns `holders` into entries for the mark of `node`, a resource of the stack `key`. It writes nothing.
 fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<MarkEntry> {
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..at.run.clone() };
     entries(record, &retained::key_of(&there, node), holders)
 }
 
+/// Turns `holders` into entries for the mark `path`, each under the ID that its list of leftovers has.
 fn entries(record: &RunRecord, path: &str, holders: Vec<Holder>) -> Vec<MarkEntry> {
     let need = |holder: Holder| MarkEntry {
         id: holder.id.clone(),

@@ -23,12 +23,12 @@ use crate::marks::other_stacks;
 use crate::marks::other_stacks::MarkEntry;
 use crate::neighbours::{Neighbourhood, Others};
 
-/// The resources whose marks could not be written, each with a warning.
+/// Maps each resource whose marks Ebb could not write to a warning.
 type Unmarked = BTreeMap<String, String>;
-/// The kind of these warnings.
+/// The warnings about marks that Ebb could not write have this kind.
 const UNMARKED: Caution = Caution::NotDeleted;
 
-/// For a sweep of leftovers: marks what the entries of one list need, and notes the paths of those marks in `traces.marks`. An
+/// Marks what the entries of one list need in a sweep of leftovers, and notes the paths of those marks in `traces.marks`. An
 /// entry that a stack has adopted stays in the list if its marks cannot be written. Returns warnings.
 ///
 /// It reads from `at.bucket`, which may answer from its memory, and writes to `bucket`.
@@ -54,7 +54,8 @@ pub(crate) async fn needs_of_list(
     Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED.into(), warning)).collect())
 }
 
-/// For a run that has looked at its neighbours: marks the keys that their data names.
+/// Marks the keys that the data of the run's neighbours names. If Ebb may not write a mark, it warns, and a teardown leaves that
+/// key in its state.
 pub(crate) async fn keys_of_neighbours(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,
@@ -70,7 +71,7 @@ pub(crate) async fn keys_of_neighbours(
     Ok(())
 }
 
-/// For a run with `onlyLeftovers`: marks what the leftovers need that a stack has adopted, before their entries leave the list.
+/// Marks what the leftovers need that a stack has adopted, before a run with `onlyLeftovers` removes them from the list.
 pub(crate) async fn needs_of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
     if at.run.dry_run {
         return Ok(());
@@ -81,11 +82,13 @@ pub(crate) async fn needs_of_adoptions(at: Neighbourhood<'_>, record: &mut RunRe
     Ok(())
 }
 
+/// Returns the entries for the marks of the run's keys that the `data` of other stacks needs.
 fn entries_for_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<MarkEntry> {
     let needs = data.needs(record, graph).into_iter();
     needs.map(|need| MarkEntry { id: need.id.to_owned(), path: needed_key(need.name), holder: need.holder }).collect()
 }
 
+/// Returns the entries for what adopted leftovers need, and those which say that this stack had retained them.
 fn entries_for_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     let needs = adopted_needs(record, graph).into_iter().map(|need| {
         let path = match key_name(&need.marked.row) {
@@ -112,6 +115,7 @@ async fn write(at: Neighbourhood<'_>, bucket: &dyn Bucket, seen: Vec<MarkEntry>)
     Ok(try_at_once(writes).await?.into_iter().flatten().collect())
 }
 
+/// Adds the entries that the mark `path` still lacks. If that is refused, it returns their resources, each with a warning.
 async fn write_mark(at: Neighbourhood<'_>, bucket: &dyn Bucket, path: &str, seen: &[MarkEntry]) -> Result<Unmarked> {
     let written = async {
         let known = marks::holders(at.bucket, path).await?;

@@ -63,7 +63,7 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Nei
     Ok(())
 }
 
-/// Why data stays while Ebb cannot read these lists of leftovers.
+/// Tells a person why data stays while Ebb cannot read these lists of leftovers.
 pub(crate) fn why_unread(run: &Run, lists: &[String]) -> String {
     let offer = run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
     format!("another stack may have retained it, because Ebb cannot read {}{offer}", text::first(lists, 2, ", "))

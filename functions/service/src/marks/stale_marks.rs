@@ -21,13 +21,14 @@ use ebb_store::{marks, try_at_once};
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
 
-/// Whether Ebb checks the marks of this resource when they protect it from `deleteRetained`. It does so only for keys, aliases
-/// and secrets. A secret's policy and rotation stay for the same database as the secret, so its answer counts for them, too.
+/// Says whether Ebb checks the marks of this resource when they protect it from `deleteRetained`. It does so only for keys,
+/// aliases and secrets. A secret's policy and rotation stay for the same database as the secret, so its answer counts for them,
+/// too.
 fn is_asked_for(node: &Node) -> bool {
     node.row.resource_type.starts_with("AWS::KMS::") || node.row.resource_type == "AWS::SecretsManager::Secret"
 }
 
-/// It is retained, or stays in the state because a leftover is in it.
+/// Says whether the resource is retained, or stays in the state because a leftover is in it.
 fn stays(row: &ResourceRecord) -> bool {
     row.is_retained() || row.status == Status::Blocked
 }
@@ -61,7 +62,7 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
     Ok(())
 }
 
-/// Tells the tasks of that wave which marks to read.
+/// Tells the tasks of the first wave which marks to read.
 pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     if record.run.is_of_leftovers() {
         add_marks_of_leftovers(tasks, record, graph);

@@ -70,7 +70,7 @@ pub(crate) async fn write(
     Ok(())
 }
 
-/// The data of other stacks that has used the keys which stay.
+/// Returns the entries for the data of other stacks that has used a key, except for the run's keys that it does not retain.
 fn holders_of_retained_keys(record: &RunRecord, graph: &Graph) -> KeyHolders {
     let mut holders = outside_key_holders(record);
     for (key, name) in own_keys(graph) {

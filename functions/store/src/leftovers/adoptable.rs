@@ -1,5 +1,6 @@
-//! `retained.json` during a teardown with `onlyLeftovers`. An entry there lets the next deployment adopt a resource, so Ebb
-//! removes it before the delete. The run record stores it, and the end of the run puts it back unless the resource is gone.
+//! Changes cdkd's `retained.json` during a teardown with `onlyLeftovers`. An entry there lets the next deployment adopt a
+//! resource, so Ebb removes it before the delete. The run record stores it, and the end of the run puts it back unless the
+//! resource is gone.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,8 @@ use serde_json::Value;
 
 use crate::bucket::if_unchanged;
 
-/// `None` for a file that Ebb may not or cannot read. Without a file, nothing can be adopted.
+/// Reads the stack's `retained.json`. Returns `None` for a file that Ebb may not or cannot read. A missing file counts as empty,
+/// because nothing can be adopted then.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<RetainedFile>> {
     match bucket.get(&key.retained()).await {
         Ok(object) => Ok(object.map_or_else(|| Some(RetainedFile::default()), |object| RetainedFile::parse(&object.body))),
@@ -19,17 +21,20 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Retained
     }
 }
 
-/// Takes out what the run is about to delete. Repeating it changes nothing.
+/// Takes the resources that the run is about to delete out of `retained.json`. Repeating it changes nothing.
 pub async fn take_out(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
     let may_go = |id: &str| record.resources.get(id).is_some_and(|row| !row.status.is_settled() || row.status == Status::Deleted);
     exchange(bucket, clock, record, may_go, |_| false).await
 }
 
-/// Puts back what still exists, and takes out what is gone. Repeating it changes nothing.
+/// Puts the resources that still exist back into `retained.json`, and takes out those that are gone. Repeating it changes
+/// nothing.
 pub async fn settle(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
     exchange(bucket, clock, record, |id| record.is_leftover_gone(id), |id| !record.is_leftover_gone(id)).await
 }
 
+/// Rewrites the `retained.json` of each stack that has leftovers of the run. `goes_out` and `goes_back` choose by their IDs in
+/// the run which of them leave the file, and which return to it.
 async fn exchange(
     bucket: &dyn Bucket,
     clock: &dyn Clock,

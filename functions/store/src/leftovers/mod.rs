@@ -39,7 +39,7 @@ pub enum LeftoversError {
 }
 
 impl LeftoversError {
-    /// Whether another try can help.
+    /// Says whether another try can help.
     pub fn can_pass(&self) -> bool {
         match self {
             LeftoversError::List { .. } | LeftoversError::NotMarked(_) => false,
@@ -60,24 +60,25 @@ impl From<LeftoversError> for RunError {
     }
 }
 
-/// The list of one stack. It is empty if there is no object.
+/// Reads the list of one stack. The list is empty if there is no object.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, LeftoversError> {
     let key = key.leftovers();
     parse(&key, bucket.get(&key).await?.as_ref().map(|object| &*object.body))
 }
 
-/// Adds what the run has left so far. Returns warnings. It is an error only if another try can help: a list that Ebb may not or
-/// cannot write must not block the teardown of a stack.
+/// Adds what the run has left so far to the list of its stack. Returns warnings. It is an error only if another try can help: a
+/// list that Ebb may not or cannot write must not block the teardown of a stack.
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Vec<String>> {
     apply(bucket, clock, &record.run.key(), &Update::from_record(record)).await
 }
 
-/// Writes what a later run must know before this one deletes anything. Returns whether the list has it now.
+/// Writes the retained log groups into the list, because a later run must know them even if this one deletes what retains them.
+/// Returns whether the list has them now.
 pub async fn write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<bool> {
     Ok(apply(bucket, clock, &record.run.key(), &Update::ahead_of(record)).await?.is_empty())
 }
 
-/// The error of a teardown with `onlyLeftovers` that cannot read its list.
+/// Returns the error of a teardown with `onlyLeftovers` that cannot read its list.
 pub fn unusable(error: LeftoversError) -> RunError {
     match error {
         LeftoversError::List { error: ListError::Newer(_), .. } => RunResult::UnsupportedVersion.because(error.to_string()),
@@ -86,7 +87,7 @@ pub fn unusable(error: LeftoversError) -> RunError {
     }
 }
 
-/// The error of such a teardown that finds no entry.
+/// Returns the error of a teardown with `onlyLeftovers` that finds no entry.
 pub fn no_list(run: &Run) -> RunError {
     let region = if run.region.is_empty() { String::new() } else { format!(" in {}", run.region) };
     let place = format!("under {}/ in bucket {}", run.prefix, run.bucket);
@@ -94,7 +95,8 @@ pub fn no_list(run: &Run) -> RunError {
         .because(format!("no leftovers of {}{region} {place}. `ebb leftovers` lists those of all stacks", run.stack))
 }
 
-/// A keep or a guardrail that protects a stack protects its leftovers, too. Returns the key that encrypts its state.
+/// Refuses the run if a keep or a guardrail protects its stack, because that protects the leftovers, too. Returns the key that
+/// encrypts the stack's state.
 pub async fn check_stack(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, guardrails: &Guardrails) -> Result<Option<String>> {
     let key = run.key().sibling(root_of(&run.stack));
     let (kept, state, keys) = join3(check_kept(bucket, clock, &key), bucket.get(&key.state()), tree::keys(bucket, run)).await;
@@ -109,7 +111,7 @@ pub async fn check_stack(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, guar
     Ok(state.and_then(|state| state.kms_key))
 }
 
-/// The regions in which a stack has a list.
+/// Returns the regions in which a stack has a list.
 pub async fn regions(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Result<Vec<String>, BucketError> {
     let folder = format!("{}{stack}/", leftovers_folder(prefix));
     let region = |key: &String| Some(key.strip_prefix(&folder)?.strip_suffix(".json").filter(|name| is_region(name))?.to_owned());
@@ -166,6 +168,7 @@ pub(crate) async fn drop_expired(bucket: &dyn Bucket, clock: &dyn Clock, prefix:
     try_at_once(changes).await.map(drop)
 }
 
+/// Applies `update` to the list of the stack `key`. Fails if another try can help, and otherwise returns any error as a warning.
 async fn apply(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, update: &Update) -> Result<Vec<String>> {
     if !update.is_needed() {
         return Ok(Vec::new());
@@ -181,6 +184,7 @@ fn not_written(error: &LeftoversError) -> String {
     format!("the list of leftovers was not written, so only the report names them: {error}")
 }
 
+/// Edits the list in the object `key` with a conditional write, and deletes the object if the list is then empty.
 pub(crate) async fn change(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -209,13 +213,13 @@ pub(crate) async fn change(
     }
 }
 
-/// Without an object, the list is empty.
+/// Parses the list in the object `key`. Without an object, the list is empty.
 pub(crate) fn parse(key: &str, body: Option<&[u8]>) -> Result<List, LeftoversError> {
     let Some(body) = body else { return Ok(List::default()) };
     migrate::leftovers(body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })
 }
 
-/// The list of a stack, or why it cannot be read.
+/// Holds the list of a stack, or why Ebb cannot read it.
 #[derive(Clone, Debug)]
 pub struct StackList {
     pub stack: StackRef,

@@ -10,7 +10,8 @@ use crate::bucket::if_unchanged::{ChangeError, Edit, Update};
 use crate::bucket::versions::purge_listed;
 use crate::{keys_under, leftovers, purge, try_at_once};
 
-/// Adds the lives of these entries of the list `key` that `lives` lacks. It is an error only if another try can help.
+/// Reads the saved rows of these entries of the list `key` into `lives`, unless it has them already. It is an error only if
+/// another try can help.
 pub async fn read<'a>(
     bucket: &dyn Bucket,
     key: &StackKey,
@@ -27,7 +28,7 @@ pub async fn read<'a>(
     Ok(())
 }
 
-/// `None` after an error that another try would get, too.
+/// Returns the bucket's answer, or `None` after an error that another try would get, too. Fails only if another try can help.
 pub(crate) fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option<T>> {
     match answer.map_err(RunError::from) {
         Err(passing) if passing.run_result == RunResult::Error => Err(passing),
@@ -35,7 +36,7 @@ pub(crate) fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Re
     }
 }
 
-/// Adds rows to the life of the run `run_id`. Returns whether it has them now. Repeating it changes nothing.
+/// Adds rows to the life of the run `run_id`. Returns whether the life has them now. Repeating it changes nothing.
 pub async fn save(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run_id: &str, rows: &Life) -> Result<bool> {
     let path = key.saved_rows(run_id);
     let edit = |body: Option<&[u8]>| {
@@ -65,6 +66,8 @@ pub async fn prune(bucket: &dyn Bucket, key: &StackKey, is_over: impl Fn(&str) -
     Ok(try_at_once(prunes).await?.into_iter().flatten().collect())
 }
 
+/// Removes the rows that none of the `entries` has from the object `path`, or the whole object, and deletes its old versions.
+/// Returns a warning if one may stay.
 async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[Entry]) -> Result<Option<String>> {
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
     let mut life = Life::parse(&object.body).unwrap_or_default();

@@ -11,7 +11,7 @@ use crate::cdkd::prefixes::{AllStates, Prefixes};
 use crate::leftovers::StackList;
 use crate::{IndexedState, StateIndex, try_at_once};
 
-/// The states of a bucket, for the lists under one prefix.
+/// Compares the lists under one prefix with the states of the bucket.
 #[derive(Clone, Copy)]
 pub struct StillLeft<'a> {
     pub bucket: &'a dyn Bucket,
@@ -21,7 +21,7 @@ pub struct StillLeft<'a> {
 }
 
 impl StillLeft<'_> {
-    /// The open entries of these lists that no state records.
+    /// Returns the open entries of these lists that no state records.
     pub async fn among(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
         let open = |stack_list: &StackList| {
             Vec::from_iter(
@@ -58,7 +58,8 @@ impl StillLeft<'_> {
         Ok(left)
     }
 
-    /// Only a state that was written after the delete of a key shows that someone has rescued it.
+    /// Says whether someone has rescued a key in its waiting period. Only a state that records the key, and was written after its
+    /// delete, shows that.
     async fn is_rescued(self, key: &Entry, region: &str, states: &AllStates) -> Result<bool, BucketError> {
         let own = identities(&key.row(), region);
         let wanted: HashMap<Hash, String> = own.iter().map(|identity| (identity.hash(), region.to_owned())).collect();
@@ -72,7 +73,7 @@ impl StillLeft<'_> {
     }
 }
 
-/// What those `states` record that may have one of the `wanted` resources. Each of these has its region.
+/// Returns all resources of those `states` that may record one of the `wanted` resources. `wanted` maps each hash to its region.
 pub async fn recorded_among(
     bucket: &dyn Bucket,
     index: &StateIndex,
@@ -83,7 +84,8 @@ pub async fn recorded_among(
     Ok(try_at_once(reads).await?.into_iter().flatten().collect())
 }
 
-/// The index has only hashes, so the state decides.
+/// Returns all resources of `state` if it may record one of the `wanted` resources, and otherwise none. The index has only
+/// hashes, so the state decides.
 async fn recorded_in(
     bucket: &dyn Bucket,
     index: &StateIndex,
@@ -98,7 +100,8 @@ async fn recorded_in(
     Ok(doc.iter().flat_map(StateDoc::rows).flat_map(|row| identities(&row, region)).collect())
 }
 
-/// The resource of an entry. A log group is also in use again if its function, project or API is.
+/// Returns the identities that show a leftover to be in use again if a state records one. A log group is also in use again if its
+/// function, project or API is.
 fn meant(entry: &Entry, region: &str) -> Vec<Identity> {
     let owner =
         if entry.resource_type == LOG_GROUP { LogOwner::from_group_name(&entry.physical_id).map(LogOwner::row) } else { None };

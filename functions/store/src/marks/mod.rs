@@ -8,13 +8,13 @@ use ebb_model::{Bucket, Clock, Result, RunResult, text};
 
 use crate::bucket::if_unchanged::{ChangeError, Edit, Update};
 
-/// The entries of a mark. A mark that cannot be read has one entry, which Ebb never removes.
+/// Reads the entries of the mark `path`. A mark that Ebb cannot parse has one entry, which Ebb never removes.
 pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
     let Some(object) = bucket.get(path).await? else { return Ok(Vec::new()) };
     Ok(migrate::mark(path, &object.body).map_or_else(|why| vec![Holder::unread(why)], |mark| mark.holders))
 }
 
-/// Adds entries. Repeating it changes nothing.
+/// Adds entries to the mark `path`. Repeating it changes nothing.
 pub async fn add(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, holders: &[Holder]) -> Result<()> {
     change(bucket, clock, path, |mark| holders.iter().for_each(|holder| mark.add(holder))).await
 }
@@ -31,6 +31,7 @@ pub async fn change(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, edit: im
     }
 }
 
+/// Applies `edit` to the stored mark, and says whether to write, delete or leave its object.
 fn edited(path: &str, body: Option<&[u8]>, edit: impl Fn(&mut Mark)) -> Edit {
     let Ok(old) = body.map_or(Ok(Mark::default()), |body| migrate::mark(path, body)) else { return Edit::Leave };
     let mut new = old.clone();

@@ -1,6 +1,6 @@
-//! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
-//! state does not remember that: the next deployment writes the template's policy again, and a complete teardown deletes the
-//! state. This file reads and writes them, and [`ebb_engine::marks`] judges them.
+//! Reads and writes the marks under `ebb/retained/`: one object for each resource that a teardown retained although its template
+//! does not say so. A state does not remember that: the next deployment writes the template's policy again, and a complete
+//! teardown deletes the state. [`ebb_engine::marks`] judges the marks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::{marks, try_at_once};
 
 pub(crate) const FOLDER: &str = "ebb/retained/";
 
-/// Entries that count as if their marks had them, by the key of the mark.
+/// Maps the path of a mark to entries that are not stored yet, and count as if the mark had them.
 pub type Unwritten = BTreeMap<String, Vec<Holder>>;
 
 /// Marks what the run retains by request, and what it retains for the data of other resources. Repeating it changes nothing.
@@ -64,12 +64,14 @@ pub async fn write_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &Run
     try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, clock, &key, entry)))).await.map(drop)
 }
 
+/// Notes a dismissal in the mark of the leftover `entry`, and in the marks of what it needs.
 pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, entry: &Entry) -> Result<()> {
     note_choice_in_needs(bucket, clock, key, entry).await?;
     marks::add(bucket, clock, &key_of_entry(key, entry), &[Holder::dismissal(key, entry)]).await
 }
 
-/// A leftover that a person has chosen needs more of other stacks than one that only its policy retains.
+/// Makes the entries count that wait for a choice about the leftover `entry`, in the marks of what it needs. A leftover that a
+/// person has chosen needs more of other stacks than one that only its policy retains.
 pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, entry: &Entry) -> Result<()> {
     for path in &entry.facts.marks {
         marks::change(bucket, clock, path, |mark| mark.note_dismissal(entry, key)).await?;
@@ -77,20 +79,21 @@ pub(crate) async fn note_choice_in_needs(bucket: &dyn Bucket, clock: &dyn Clock,
     Ok(())
 }
 
-/// Whether the mark of this entry of the list `key` may have a choice. The entry lacks one that was made during its teardown, or in
-/// another stack.
+/// Says whether the mark of the leftover `entry` of the list `key` may have a choice. The list lacks a choice that was made
+/// during the teardown, or in another stack.
 pub async fn may_be_chosen(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<bool> {
     let holders = marks::holders(bucket, &key_of_entry(key, entry)).await?;
     Ok(holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread()))
 }
 
-/// [`key_of`] for an entry of the list `key`.
+/// Returns the path of the mark of a leftover in the list `key`, as [`key_of`] does for a resource.
 pub fn key_of_entry(key: &StackKey, entry: &Entry) -> String {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     key_of(&place, &Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) })
 }
 
-/// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
+/// Holds the paths of the first marks in the bucket. In most buckets these are all, so that a run reads only the marks that
+/// exist.
 #[derive(Debug, Default)]
 pub struct ListedMarks {
     paths: BTreeSet<String>,
@@ -123,11 +126,12 @@ impl ListedMarks {
         }
     }
 
+    /// Says whether the listing has got as far as `path`, and so tells whether that mark exists.
     fn has_passed(&self, path: &str) -> bool {
         self.is_complete || self.paths.last().is_some_and(|last| path <= last.as_str())
     }
 
-    /// Whether this object has to be read, because the listing has it or does not tell.
+    /// Says whether the mark `path` may exist and has to be read, because the listing has it or does not tell.
     pub fn may_have(&self, path: &str) -> bool {
         !path.starts_with(FOLDER) || self.paths.contains(path) || !self.has_passed(path)
     }
@@ -144,7 +148,7 @@ impl ListedMarks {
         Ok(marked)
     }
 
-    /// The handlers among `nodes` that would empty a resource of no node, which someone has dismissed or has named in
+    /// Returns the handlers among `nodes` that would empty a resource outside `nodes` which someone has dismissed or has named in
     /// `retainResources`. A handler that `confirmResources` names is not among them.
     pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Reasons> {
         let mut emptied = emptied_elsewhere(nodes, &run.region);
@@ -154,7 +158,7 @@ impl ListedMarks {
         Ok(choices::handlers_of(run, &emptied, &chosen))
     }
 
-    /// What is `gone` does not count in a mark.
+    /// Reads the marks of `nodes`, and returns which resources they retain. An entry that is `gone` does not count.
     pub async fn spared(mut self, bucket: &dyn Bucket, run: &Run, nodes: &[Node], gone: &Gone) -> Result<Spared> {
         let paths: Vec<Vec<String>> = nodes.iter().map(|node| keys_of(run, node)).collect();
         // Pages come one after the other, so they are read only while that saves many requests.
@@ -168,7 +172,8 @@ impl ListedMarks {
     }
 }
 
-/// Whether someone has saved this data since the run began. For a custom resource, that is the data which its handler empties.
+/// Says whether someone has saved this data since the run began. For a custom resource, that is the data which its handler
+/// empties.
 pub async fn is_saved_meanwhile(bucket: &dyn Bucket, run: &Run, node: &Node) -> Result<bool> {
     let mut paths = if node.row.is_data_for_choices() { keys_of(run, node) } else { Vec::new() };
     for emptied in emptied_elsewhere(std::slice::from_ref(node), &run.region) {
@@ -178,6 +183,7 @@ pub async fn is_saved_meanwhile(bucket: &dyn Bucket, run: &Run, node: &Node) -> 
     Ok(holders.concat().iter().any(|holder| holder.is_saved_during(run)))
 }
 
+/// Reads the marks of the `nodes` at the positions `among`, and returns which resources they retain.
 pub(crate) async fn read_among(
     bucket: &dyn Bucket,
     run: &Run,
@@ -234,18 +240,20 @@ pub async fn end_requests(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRe
     try_at_once(Vec::from_iter(ends)).await.map(drop)
 }
 
-/// The mark belongs to the resource in AWS, whichever stack records it later. Stored marks depend on this rule.
+/// Returns the path of the resource's mark. The mark belongs to the resource in AWS, whichever stack records it later. Stored
+/// marks depend on this rule.
 pub fn key_of(run: &Run, node: &Node) -> String {
     key_with(run, node, folded)
 }
 
-/// Where a mark of the resource can be.
+/// Returns all paths under which a mark of the resource can be: today's first, and then that of version 1 if it differs.
 pub fn keys_of(run: &Run, node: &Node) -> Vec<String> {
     let mut keys = Vec::from(migrate::spellings_in_marks().map(|spelling| key_with(run, node, spelling)));
     keys.dedup();
     keys
 }
 
+/// Returns the path of the resource's mark, with this `spelling` of its physical ID.
 fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: fn(&str, &str) -> String) -> String {
     // Two types of a service can record the same resource, such as `Table` and `GlobalTable`.
     let service = row.resource_type.rsplit_once("::").map_or(&*row.resource_type, |(service, _)| service);
@@ -260,17 +268,18 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: fn(&str, &str) -> 
     }
 }
 
-/// The mark of a resource (`stack/LogicalId`) that has no identity in AWS, such as a nested stack.
+/// Returns the path of the mark of a resource (`stack/LogicalId`) that has no identity in AWS, such as a nested stack.
 pub(crate) fn key_by_id(run: &Run, id: &str) -> String {
     retained_mark(&run.region, &format!("{}\n{id}", run.prefix))
 }
 
-/// The mark of the KMS key with this ID, as [`key_of`] names it.
+/// Returns the path that [`key_of`] gives the mark of the KMS key with this ID.
 pub fn mark_of_key(region: &str, key_id: &str) -> String {
     retained_mark(region, &format!("AWS::KMS\n{key_id}"))
 }
 
-/// The mark of a whole stack with its nested stacks. It has the leftovers whose run could not read the stack's state or list.
+/// Returns the path of the mark of a whole stack with its nested stacks. That mark has the leftovers whose run could not read the
+/// stack's state or list.
 pub fn mark_of_unread(key: &StackKey) -> String {
     retained_mark(&key.region, &format!("Ebb::Unread\n{}/{}", key.prefix, root_of(&key.stack)))
 }

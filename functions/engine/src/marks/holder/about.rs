@@ -12,17 +12,19 @@ use super::{Holder, hashes};
 use crate::leftovers::Entry;
 use crate::record::same::{Known, Likeness, Sameness, main_type};
 
+/// Says how a resource relates to the one that an entry of a mark means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum About {
+    /// The entry means this resource.
     It,
-    /// A resource with the chosen name and another unique ID. Someone may have restored it. A saving counts for it, and so does a
-    /// dismissal unless its date in AWS is later.
+    /// The resource has the chosen name and another unique ID. Someone may have restored it. A saving counts for it, and so does
+    /// a dismissal unless its date in AWS is later.
     MaybeRestored,
-    /// A resource with its name and another unique ID.
+    /// The resource has the chosen name and another unique ID, and does not count as restored.
     Namesake,
-    /// A resource with another unique ID, and not with its name.
+    /// The resource has another unique ID, and does not have the chosen name.
     Another,
-    /// A resource with another name, or in another parent.
+    /// The resource has another name, or lies in another parent.
     OtherName,
     /// The entry of the mark does not tell which resource it means.
     EntryUnclear,
@@ -31,6 +33,7 @@ enum About {
 }
 
 impl Holder {
+    /// Compares the resource that this entry means with `other`, by name and unique ID.
     fn about(&self, other: &Known<'_>) -> About {
         let mut own = self.known();
         // Version 1 has stored no identities.
@@ -53,26 +56,28 @@ impl Holder {
         self.about(&Known { identities: Cow::Owned(entry.identities(region)), ..Known::from_row(&entry.row(), region) })
     }
 
-    /// Whether a record in `region` means the same resource.
+    /// Says whether `row`, a record in `region`, is known to be the resource that this entry means.
     pub(crate) fn is(&self, row: &Row, region: &str) -> bool {
         self.about(&Known::from_row(row, region)) == About::It
     }
 
+    /// Says whether the leftover `entry` is known to be the resource that this entry means.
     pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
         self.about_entry(entry, region) == About::It
     }
 
-    /// Whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time, so
-    /// once Ebb has deleted `row`, its earlier namesakes are gone, too.
+    /// Says whether the holder has the name of `row`, whatever their unique IDs are. Only one resource can have a name at a time,
+    /// so once Ebb has deleted `row`, its earlier namesakes are gone, too.
     pub(crate) fn has_name_of(&self, row: &Row, region: &str) -> bool {
         matches!(self.about(&Known::from_row(row, region)), About::It | About::MaybeRestored | About::Namesake)
     }
 
+    /// Says whether the holder has the name of the leftover `entry`, whatever their unique IDs are.
     pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
         matches!(self.about_entry(entry, region), About::It | About::MaybeRestored | About::Namesake)
     }
 
-    /// Whether a choice in the mark of this row counts for it.
+    /// Says whether this choice, found in the mark of `row`, counts for that resource.
     pub(crate) fn may_be(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::from_row(row, region)) {
             About::It | About::MaybeRestored => true,
@@ -81,7 +86,8 @@ impl Holder {
         }
     }
 
-    /// Whether a choice in the mark of this leftover counts for it. If the list or the mark does not tell, it does.
+    /// Says whether this choice, found in the mark of the leftover `entry`, counts for that leftover. If the list or the mark
+    /// does not tell, the choice counts.
     pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
         match self.about_entry(entry, region) {
             About::It | About::MaybeRestored | About::EntryUnclear => true,
@@ -90,9 +96,9 @@ impl Holder {
         }
     }
 
-    /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
-    /// parent or another unique ID. For data that may have been restored, the answer is no, and a worker
-    /// [compares dates](super::namesakes).
+    /// Says whether this entry is a choice that has nothing to do with `row`, although both have the same mark: the resource has
+    /// another parent or another unique ID. For data that may have been restored, the answer is no, and a worker [compares
+    /// dates](super::namesakes).
     pub(crate) fn is_about_another(&self, row: &Row, region: &str) -> bool {
         match self.about(&Known::from_row(row, region)) {
             About::Namesake | About::Another | About::OtherName => self.kind.is_choice(),

@@ -1,4 +1,5 @@
-//! What an entry of a mark means. The stored form spreads that over several fields, so that older versions of Ebb can read it.
+//! Works out what an entry of a mark means. The stored form spreads that over several fields, so that older versions of Ebb can
+//! read it.
 
 use super::needs::FoundAs;
 use super::{Holder, HolderKind};
@@ -13,9 +14,9 @@ pub(super) const UNREAD_STACK: &str = "Ebb::Unread";
 pub(crate) enum Meaning {
     /// A person wants the marked resource to stay.
     Choice(Chosen),
-    /// Data, a snapshot or backups need it.
+    /// Data, a snapshot or backups need the marked resource.
     NeededByData,
-    /// A resource that stays does not work without it, or lies in it.
+    /// A resource that stays does not work without the marked one, or lies in it.
     NeededToWork,
     /// A stack has retained the marked data, and another one has adopted it.
     RetainedData,
@@ -27,14 +28,14 @@ pub(crate) enum Meaning {
     UnreadMark,
 }
 
-/// How a person has made a choice.
+/// Says how a person has made a choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Chosen {
-    /// A run has retained it by request, or someone has saved its leftover.
+    /// A run has retained the resource by request, or someone has saved its leftover.
     Named,
-    /// Someone has saved it while a state recorded it.
+    /// Someone has saved the resource while a state recorded it.
     WhileDeployed,
-    /// Someone has saved the nested stack that recorded it.
+    /// Someone has saved the nested stack that recorded the resource.
     WithItsStack,
     Dismissed,
 }

@@ -53,17 +53,18 @@ pub enum HolderKind {
     Request,
     /// Someone has dismissed the marked resource in a list of leftovers.
     Dismissal,
-    /// A resource whose data needs the marked one, such as a retained table in the mark of its key. Its data is deleted with it.
+    /// The holder is a resource whose data needs the marked one, such as a retained table in the mark of its key. Its data is
+    /// deleted with it.
     Resource,
-    /// A resource of a stack that is gone. It stays, and does not work without the marked one.
+    /// The holder is a resource of a stack that is gone. It stays, and does not work without the marked one.
     Dependent,
-    /// Data of which Ebb cannot see when it is deleted, such as a snapshot, or whatever a mark of version 1 was for.
+    /// The holder is data whose delete Ebb cannot see, such as a snapshot, or whatever a mark of version 1 was for.
     #[default]
     Lasting,
 }
 
 impl HolderKind {
-    /// Whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
+    /// Says whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
     pub fn is_choice(self) -> bool {
         matches!(self, HolderKind::Request | HolderKind::Dismissal)
     }
@@ -77,7 +78,7 @@ pub struct Holder {
     pub kind: HolderKind,
     /// This sentence tells a person why the marked resource stays.
     pub why: String,
-    /// `stack/LogicalId`.
+    /// Names the holder as `stack/LogicalId`.
     pub id: String,
     /// The state prefix of the holder's stack. Only entries of version 1 lack it, so `None` also identifies those.
     prefix: Option<String>,
@@ -87,20 +88,20 @@ pub struct Holder {
     pub(crate) resource_type: String,
     pub(crate) physical_id: String,
     provisioned_by: ProvisionedBy,
-    /// Tells it from another resource with the same ID, such as the stage `prod` of another API.
+    /// These hashes tell the holder from another resource with the same ID, such as the stage `prod` of another API.
     identities: BTreeSet<Hash>,
     /// An ID that AWS never uses again, if the record had one.
     unique_id: Option<String>,
-    /// The stack whose list of leftovers has it. `None` before version 3.
+    /// Names the stack whose list of leftovers has the holder. `None` before version 3.
     list: Option<String>,
     /// For a need, this says that the holder lies in the marked network or container, which then stays in its state and does not
     /// become a leftover. For a request, it says that someone has saved the nested stack of the marked data.
     pub is_inside: bool,
-    /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
+    /// In the mark of an alias, this has the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
-    /// In the mark of an alias: the regions in which the holder may use an alias of that name. Empty before version 4.
+    /// In the mark of an alias, this lists the regions in which the holder may use an alias of that name. Empty before version 4.
     alias_regions: BTreeSet<String>,
-    /// The type of the resource that it needs. `None` for a key, and before version 4.
+    /// Names the type of the resource that the holder needs. `None` for a key, and before version 4.
     marked_type: Option<String>,
     found_as: FoundAs,
     /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
@@ -109,14 +110,14 @@ pub struct Holder {
     /// One entry stands for the snapshots or backups that several runs have left of a resource. This is the first of those runs,
     /// and `run_id` is the last.
     first_run_id: Option<String>,
-    /// The other regions in which it has data.
+    /// Lists the other regions in which the holder has data.
     replicas: BTreeSet<String>,
     #[serde_with(skip_apply)]
     #[serde(skip)]
     is_unread: bool,
 }
 
-/// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
+/// Says why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadMark {
     #[error("a newer version of Ebb has noted that it must stay")]
@@ -132,7 +133,7 @@ impl Default for Mark {
 }
 
 impl Mark {
-    /// The mark as this release writes it.
+    /// Returns the mark with the version number that this release writes.
     pub fn in_todays_version(self) -> Mark {
         Mark { mark_version: MARK_VERSION, ..self }
     }
@@ -154,18 +155,19 @@ impl Mark {
 }
 
 impl Holder {
+    /// Makes an entry that has only the sentence `why`. It names no resource, so no answer of AWS can end it.
     pub fn lasting(why: &str) -> Holder {
         Holder { why: why.to_owned(), ..Holder::default() }
     }
 
-    /// The entry without its runs and its sentence, which a later version may word differently. An entry of version 1 can have
-    /// nothing but its sentence.
+    /// Returns the entry without its runs and its sentence, which a later version may word differently. An entry of version 1 can
+    /// have nothing but its sentence.
     fn facts(&self) -> Holder {
         let why = if self.prefix.is_none() { self.why.clone() } else { String::new() };
         Holder { why, run_id: String::new(), first_run_id: None, ..self.clone() }
     }
 
-    /// Stands for the entries of a mark that cannot be read.
+    /// Makes the entry that stands for all entries of a mark that Ebb cannot read.
     pub fn unread(why: UnreadMark) -> Holder {
         Holder { is_unread: true, ..Holder::lasting(&why.to_string()) }
     }
@@ -174,11 +176,12 @@ impl Holder {
         self.is_unread
     }
 
+    /// Makes the entry which says that `retainResources` has named `node`.
     pub fn request(run: &Run, node: &Node) -> Holder {
         Holder::new(HolderKind::Request, run, node, REQUESTED)
     }
 
-    /// `key` is that of the entry's list.
+    /// Makes the entry which says that someone has dismissed the leftover `entry` of the list `key`.
     pub fn dismissal(key: &StackKey, entry: &Entry) -> Holder {
         let is_identified = !entry.facts.identities.is_empty() || entry.can_be_asked();
         Holder {
@@ -197,12 +200,15 @@ impl Holder {
         }
     }
 
-    /// A run with `onlyLeftovers` has other IDs for its resources. The mark gets the ID that the list of leftovers has.
+    /// Gives the holder the ID that its list of leftovers has, because a run with `onlyLeftovers` has other IDs for its
+    /// resources.
     pub fn as_listed(self, listed: &LeftoversOfRun) -> Holder {
         let Some(entry) = listed.entries.get(&self.id) else { return self };
         Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
     }
 
+    /// Makes an entry of this `kind` for a resource of `run`. A `Resource` becomes `Lasting` if backups or replicas can outlive
+    /// it.
     pub(crate) fn new(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
         // Backups and replicas outlive the resource.
         let has_replicas = row.properties.get("Replicas").and_then(|all| all.as_array()).is_some_and(|all| all.len() > 1);
@@ -235,6 +241,7 @@ impl Holder {
         }
     }
 
+    /// Returns a row with the holder's type and IDs, and without properties.
     fn row(&self) -> Row {
         let logical_id = nesting::logical_id_of(&self.id);
         Row { provisioned_by: self.provisioned_by, ..bare_row(logical_id, &self.resource_type, &self.physical_id) }
@@ -251,24 +258,27 @@ impl Holder {
         if ends_with_it && self.region == region { self.addressed() } else { None }
     }
 
-    /// Whether it may be the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
+    /// Says whether the holder may be the resource or the snapshot of `entry`, a leftover in the run's list. It can stand for
+    /// several snapshots.
     pub(crate) fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
         self.compare_entry(entry, &run.key()) != Sameness::Different
     }
 
+    /// Says whether the holder and the run have the same outermost stack.
     pub(crate) fn is_of_stack(&self, run: &Run) -> bool {
         let stack = nesting::stack_of(&self.id);
         root_of(stack) == root_of(&run.stack)
             && self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region)
     }
 
-    /// Whether it needs the key `key_id` in `region`, and not an earlier one with the same alias.
+    /// Says whether the holder needs the key `key_id` in `region`, and not an earlier one with the same alias.
     pub fn needs_key(&self, key_id: &str, region: &str) -> bool {
         let may_mean_region = self.alias_regions.is_empty() || self.alias_regions.contains(region);
         may_mean_region && (self.region != region || self.key.as_ref().is_none_or(|key| key == key_id))
     }
 
-    /// Why the marked resource stays in `run`. It names the mark's object `path` only if deleting that is the only way out.
+    /// Tells a person why the marked resource stays in `run`. The text names the mark's object `path` only if deleting that is
+    /// the only way out.
     pub(crate) fn reason(&self, path: &str, run: &Run) -> String {
         let why = text::brief(&self.why, 400);
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
@@ -293,7 +303,7 @@ impl Holder {
     }
 }
 
-/// The entries of marks whose resources, as AWS has said, do not exist any more.
+/// Collects the entries of marks whose resources, as AWS has said, do not exist any more.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gone {
@@ -304,7 +314,7 @@ impl Gone {
     /// The result of a task has room for this many fingerprints.
     const MOST: usize = 24;
 
-    /// What the workers of the plan `step` have found.
+    /// Collects the entries that the workers of the plan `step` have found gone.
     pub fn among(results: &[TaskResult], step: u64) -> Gone {
         let found = results.iter().filter(|result| result.step == step).filter_map(|result| {
             Gone::deserialize(result.callback_context.as_ref()?.provider.as_ref()?).ok().map(|gone| gone.gone_holders)
@@ -312,6 +322,7 @@ impl Gone {
         Gone { gone_holders: found.flatten().collect() }
     }
 
+    /// Packs the entries into the result of a task, from which [`Gone::among`] reads them. Returns `None` if there are none.
     pub fn to_context(&self) -> Option<CallbackContext> {
         (!self.is_empty()).then(|| CallbackContext { provider: Some(json!(self)), ..CallbackContext::default() })
     }

@@ -13,26 +13,28 @@ use crate::leftovers::LOG_GROUP;
 const S3_ROUNDING: Millis = 1_000;
 
 impl Node {
-    /// Whether an earlier choice retains it, and AWS can date it. If it turns out to be newer than the choice, that does not apply.
+    /// Says whether an earlier choice retains this resource, and AWS can date the resource. If it turns out to be newer than the
+    /// choice, the choice does not apply.
     pub fn may_be_newer_than_choice(&self) -> bool {
         self.is_adopted_after_choice() && self.row.to_date().is_some()
     }
 }
 
 impl Holder {
-    /// Whether it is a choice for data that someone may have restored under its name before. States and lists then still have
-    /// the old unique ID, so only the date in AWS can show that a resource with this name is not the chosen one.
+    /// Says whether this entry is a choice for data that someone may have restored under its name before. States and lists then
+    /// still have the old unique ID, so only the date in AWS can show that a resource with this name is not the chosen one.
     pub(crate) fn may_be_for_restored(&self) -> bool {
         self.kind.is_choice() && self.resource_type != LOG_GROUP && self.row().to_date().is_some()
     }
 
-    /// Whether someone has saved data. That also covers later data under its name, such as a table that is restored from a backup.
+    /// Says whether this entry records that someone has saved data. That also covers later data under its name, such as a table
+    /// that is restored from a backup.
     pub(super) fn is_saving(&self) -> bool {
         self.kind == HolderKind::Request && ebb_catalog::parts::is_store(&self.resource_type)
     }
 
-    /// Whether it is a dismissal that was made before AWS created the `current` resource of `row`. `marked_at` is the last write of
-    /// its mark, which no choice in it can be later than.
+    /// Says whether this entry is a dismissal that was made before AWS created the `current` resource of `row`. `marked_at` is
+    /// the last write of its mark, which no choice in it can be later than.
     pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
         let has_its_id = current.unique_id.as_ref().is_some_and(|(_, id)| Some(id) == self.unique_id.as_ref());
         let margin = S3_ROUNDING + 1000 * Millis::from(ebb_catalog::find(&row.resource_type).dated_late);

@@ -1,5 +1,5 @@
-//! The entries of marks for snapshots and backups that no teardown has made. No list has these, so only AWS can tell when the last
-//! one is gone.
+//! Makes and reads the entries of marks for snapshots and backups that no teardown has made. No list has these, so only AWS can
+//! tell when the last one is gone.
 
 use ebb_model::{Row, Run};
 use serde::{Deserialize, Serialize};
@@ -8,7 +8,7 @@ use super::needs::{FoundAs, replica_regions};
 use super::{Holder, HolderKind};
 use crate::Node;
 
-/// What a check has found of the snapshots and backups that outlive a resource, unless AWS has said that there are none.
+/// Says what a check has found of the snapshots and backups that outlive a resource, unless AWS has said that there are none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -19,7 +19,7 @@ pub enum OtherCopies {
 }
 
 impl OtherCopies {
-    /// Why a key stays for those of the resource `id`, for people.
+    /// Tells a person why a key stays for the snapshots or backups of the resource `id`.
     pub(crate) fn why(self, id: &str) -> String {
         match self {
             OtherCopies::Exist => format!("encrypts snapshots or backups that AWS has of {id}"),
@@ -31,6 +31,7 @@ impl OtherCopies {
 }
 
 impl Holder {
+    /// Makes the entry for the snapshots and backups of `node` that the run has not made.
     pub fn other_copies(run: &Run, node: &Node, found: OtherCopies) -> Holder {
         Holder {
             found_as: if found == OtherCopies::Exist { FoundAs::OtherCopies } else { FoundAs::UnknownCopies },
@@ -43,12 +44,12 @@ impl Holder {
         matches!(self.found_as, FoundAs::OtherCopies | FoundAs::UnknownCopies)
     }
 
-    /// Whether it exists only because Ebb could not ask AWS.
+    /// Says whether this entry exists only because Ebb could not ask AWS for snapshots and backups.
     pub(crate) fn is_for_unknown_copies(&self) -> bool {
         self.found_as == FoundAs::UnknownCopies
     }
 
-    /// The resource of which these are copies.
+    /// Returns the row of the resource whose snapshots or backups this entry stands for.
     pub fn source(&self) -> Row {
         let mut row = self.row();
         let unique_id = ebb_catalog::unique_ids::attribute(&self.resource_type).zip(self.unique_id.as_deref());
@@ -56,13 +57,13 @@ impl Holder {
         row
     }
 
-    /// The regions in which its resource has data.
+    /// Returns the regions in which the holder has data.
     pub fn regions(&self) -> Vec<&str> {
         [&self.region].into_iter().chain(&self.replicas).map(String::as_str).collect()
     }
 
-    /// Whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's snapshots and
-    /// backups.
+    /// Says whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's
+    /// snapshots and backups.
     pub(crate) fn may_need_a_key(&self) -> bool {
         self.is_resource() && self.kind != HolderKind::Dependent && self.marked_type.is_none()
     }

@@ -1,5 +1,5 @@
-//! The entry of a mark which says that a stack has retained the marked data. That stack's list says it first. The mark takes over
-//! when the data leaves the list because another stack has adopted it.
+//! Makes and reads the entry of a mark which says that a stack has retained the marked data. That stack's list says it first. The
+//! mark takes over when the data leaves the list because another stack has adopted it.
 
 use ebb_model::{Run, StackKey};
 
@@ -11,13 +11,15 @@ use crate::{Node, RunRecord, Status};
 
 const WHY: &str = "its stack has retained it";
 
-/// Whether one stack's `Retain` counts in other stacks. Log groups have a rule of their own, and an alias has no data.
+/// Says whether one stack's `Retain` for a resource of this type also counts in other stacks. Log groups have a rule of their
+/// own, and an alias has no data.
 pub fn outlasts_other_stacks(resource_type: &str) -> bool {
     ebb_catalog::parts::is_store(resource_type) && ![LOG_GROUP, "AWS::KMS::Alias"].contains(&resource_type)
 }
 
 impl Entry {
-    /// Whether it is data that a policy of its own stack has left in AWS: in a teardown, or in a deployment that has dropped it.
+    /// Says whether this leftover is data that a policy of its own stack has left in AWS: in a teardown, or in a deployment that
+    /// has dropped it.
     pub(crate) fn is_retained_by_its_stack(&self) -> bool {
         let is_by_policy = match self.usual_cause() {
             Some(LeftBy::DeletionPolicy | LeftBy::Unknown) | None => !self.facts.is_retained_for_others,
@@ -29,7 +31,7 @@ impl Entry {
 }
 
 impl Holder {
-    /// For data that the run retains by its policy.
+    /// Makes the entry which says that the run retains the data `node` by its policy.
     pub(crate) fn retention(run: &Run, node: &Node) -> Holder {
         Holder { marked_type: Some(RETAINED_DATA.to_owned()), ..Holder::new(HolderKind::Dependent, run, node, WHY) }
     }
@@ -38,14 +40,14 @@ impl Holder {
         self.meaning() == Meaning::RetainedData
     }
 
-    /// The stack that has retained `data`, if this entry says so.
+    /// Returns the stack that has retained `data`, if this entry says so.
     pub(crate) fn retainer_of(&self, data: &Known<'_>) -> Option<StackKey> {
         if self.is_retention() && self.known().compare(data) != Sameness::Different { self.stack() } else { None }
     }
 }
 
 impl RunRecord {
-    /// Whether this run for leftovers has shown that the retained data of `holder` is gone. If the run itself has deleted a
+    /// Says whether this run for leftovers has shown that the retained data of `holder` is gone. If the run itself has deleted a
     /// resource of that name, the name is enough. Otherwise the unique IDs must not differ, because the leftover may be an
     /// earlier namesake.
     pub fn has_ended_retention(&self, holder: &Holder) -> bool {

@@ -1,4 +1,5 @@
-//! The entries of marks for data that someone has saved without a teardown. They count like those of `retainResources`.
+//! Makes and reads the entries of marks for data that someone has saved without a teardown. They count like those of
+//! `retainResources`.
 
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::id::execution::run_id;
@@ -13,7 +14,7 @@ use crate::leftovers::Entry;
 const SAVED: &str = "someone has saved it";
 
 impl Holder {
-    /// For data that a state records.
+    /// Makes the entry which says that someone has saved `node`, data that a state records.
     pub fn saved(run: &Run, node: &Node) -> Holder {
         Holder { found_as: FoundAs::Deployed, ..Holder::new(HolderKind::Request, run, node, SAVED) }
     }
@@ -24,13 +25,13 @@ impl Holder {
         Holder { is_inside: true, why: "someone has saved its nested stack".to_owned(), ..Holder::saved(run, node) }
     }
 
-    /// Whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
+    /// Says whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
     /// instead of this entry, so that a person confirms the stack once, and not each data store in it.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
         self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
     }
 
-    /// For an entry of the list of `run`.
+    /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
         // With the new run ID, each save writes the mark again, and so covers a table that someone has restored since the last one.
         Holder {
@@ -41,8 +42,8 @@ impl Holder {
         }
     }
 
-    /// A digest of the choices among the entries of a mark, or `None` if there is none. Each save writes its own run ID into its
-    /// entry, so the digest also changes if someone saves what is saved already.
+    /// Returns a digest of the choices among the entries of a mark, or `None` if there is none. Each save writes its own run ID
+    /// into its entry, so the digest also changes if someone saves what is saved already.
     pub fn digest_of_choices(holders: &[Holder]) -> Option<String> {
         let mut choices = Vec::new();
         for holder in holders.iter().filter(|holder| holder.kind.is_choice() || holder.is_unread) {
@@ -52,12 +53,13 @@ impl Holder {
         (!choices.is_empty()).then(|| text::digest(choices.join("\n").as_bytes()))
     }
 
-    /// The stack that had the resource when the choice was made. `None` in version 1.
+    /// Returns the stack that had the resource when the choice was made. `None` in version 1.
     pub(crate) fn chosen_in(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
     }
 
-    /// Whether it may be about a resource of the run's stack, which records these `identities`. A resource can have moved since.
+    /// Says whether this entry may be about a resource of the run's stack, which records these `identities`. A resource can have
+    /// moved since.
     pub fn may_be_in_stack(&self, run: &Run, identities: &[Hash]) -> bool {
         self.is_of_stack(run) || self.identities.iter().any(|hash| identities.contains(hash))
     }
@@ -66,8 +68,8 @@ impl Holder {
         matches!(self.meaning(), Meaning::Choice(Chosen::WhileDeployed | Chosen::WithItsStack))
     }
 
-    /// Whether this choice may mean a later resource with the leftover's name. For example, someone deploys a new table `orders`
-    /// and saves it, while the list still has the old one. The choice must then outlast that leftover.
+    /// Says whether this choice may mean a later resource with the leftover's name. For example, someone deploys a new table
+    /// `orders` and saves it, while the list still has the old one. The choice must then outlast that leftover.
     pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
         let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_be_for_restored();
         self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)

@@ -80,7 +80,7 @@ pub struct Written {
 }
 
 /// Reads a stack's state from the regional key, or else from the legacy key if that state belongs to the region. A stack with
-/// only a journal has an [empty one](of_journal). `None` if there is no stack. The caller of a regional state still has to call
+/// only a journal has an [empty one](from_journal). `None` if there is no stack. The caller of a regional state still has to call
 /// `StateDoc::check_region`.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     read_accepting(bucket, key, Schemas::KNOWN).await

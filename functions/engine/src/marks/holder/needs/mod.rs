@@ -1,4 +1,5 @@
-//! The entries of marks that say that something needs the marked resource: what they stand for, and when they end.
+//! Says what the entries of marks for needs stand for, and when they end. Such an entry records that something needs the marked
+//! resource.
 //!
 //! For example, a teardown retains a table, and marks its key. The entry stands for the table, in whichever state or list that is
 //! later. It ends when AWS says that the table is gone. The entry of a database also stands for the snapshots that someone may have
@@ -31,23 +32,24 @@ use crate::record::same::{Known, Sameness, main_type};
 pub(super) enum FoundAs {
     #[default]
     Unsaid,
-    /// A resource that the run deletes, and of which it leaves a snapshot or backups.
+    /// The run deletes the holder, and leaves a snapshot or backups of it.
     Copy,
-    /// A resource that stays, and whose replicas or backups can outlive it.
+    /// The holder stays, and its replicas or backups can outlive it.
     Outlived,
-    /// Data of a stack that is deployed. In a choice, it says that someone saved the data while a state recorded it.
+    /// The holder is data of a stack that is deployed. In a choice, it says that someone saved the data while a state recorded
+    /// it.
     Deployed,
-    /// A resource that a stack has adopted, and that needs the marked one only to continue working.
+    /// A stack has adopted the holder, which needs the marked resource only to continue working.
     InUse,
-    /// A resource of which AWS has snapshots or backups that the run has not made.
+    /// AWS has snapshots or backups of the holder that the run has not made.
     OtherCopies,
-    /// The same, if AWS has refused to tell.
+    /// AWS may have such snapshots or backups, but has refused to tell.
     UnknownCopies,
-    /// A resource that is left in the same list as the marked one.
+    /// The holder is left in the same list as the marked resource.
     LeftWithIt,
 }
 
-/// What AWS has to say before an entry ends.
+/// Lists what AWS has to say before an entry ends.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Question {
     /// AWS must say that none of these resources exists. Each comes with the region in which to ask.
@@ -56,7 +58,7 @@ pub struct Question {
     pub copies_of: Option<Row>,
 }
 
-/// The other regions in which a global table has its data.
+/// Returns the regions other than `region` in which a global table has its data. Returns none if one of them is no valid name.
 pub(super) fn replica_regions(row: &Row, region: &str) -> BTreeSet<String> {
     let replicas = row.properties.get("Replicas").and_then(Value::as_array).into_iter().flatten();
     let regions: Vec<&str> = replicas.map(|replica| replica["Region"].as_str().unwrap_or_default()).collect();
@@ -86,7 +88,7 @@ impl Mark {
 }
 
 impl Holder {
-    /// For the data of a deployed stack, which `seen_by` has found in the state `key`.
+    /// Makes the entry for a key's mark for `node`, data of a deployed stack that the run `seen_by` has found in the state `key`.
     pub(crate) fn deployed(seen_by: &Run, key: &StackKey, node: &Node) -> Holder {
         let (prefix, region, stack) = (key.prefix.clone(), key.region.clone(), root_of(&key.stack).to_owned());
         let there = Run { prefix, region, stack, run_id: seen_by.run_id.clone(), ..Run::default() };
@@ -99,7 +101,7 @@ impl Holder {
         Holder { kind: HolderKind::Resource, found_as: FoundAs::Deployed, ..holder }
     }
 
-    /// Whether this stored entry retains its key for the same data as `new` would, whichever runs have seen that data.
+    /// Says whether this stored entry retains its key for the same data as `new` would, whichever runs have seen that data.
     pub fn is_for_same_data(&self, new: &Holder) -> bool {
         let counts = !self.awaits_dismissal && !self.is_left_with_it();
         counts && self.known().compare_names(&new.known()) == Sameness::Same
@@ -112,7 +114,8 @@ impl Holder {
         Holder { marked_type: (!is_key).then(|| main_type(&marked.shown_type()).to_owned()), ..self }
     }
 
-    /// The entry for the mark of an alias, which the resource names in these regions. Every region can have an alias of that name.
+    /// Notes, for the mark of an alias, the regions in which the holder names that alias. Every region can have an alias of that
+    /// name.
     pub(crate) fn naming_alias_in(self, alias_regions: BTreeSet<String>) -> Holder {
         Holder { alias_regions, ..self }
     }
@@ -122,13 +125,14 @@ impl Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
     }
 
-    /// Whether the holder looks its alias up with each write, and so also needs a key that the alias gets later. Databases and volumes
-    /// resolve an alias once, but S3 does not: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
+    /// Says whether the holder looks its alias up with each write, and so also needs a key that the alias gets later. Databases
+    /// and volumes resolve an alias once, but S3 does not:
+    /// <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
     pub fn follows_alias(&self) -> bool {
         !ebb_catalog::copies::share_key_with(&self.resource_type) && !ebb_catalog::copies::is_copy(&self.resource_type)
     }
 
-    /// The entry for the mark of a whole stack whose state or list Ebb cannot read.
+    /// Turns the entry into one for the mark of a whole stack whose state or list Ebb cannot read.
     pub(crate) fn for_unread_stack(self) -> Holder {
         Holder { marked_type: Some(UNREAD_STACK.to_owned()), ..self }
     }
@@ -148,21 +152,23 @@ impl Holder {
         self.meaning() == Meaning::RetainedLogs
     }
 
-    /// Whether the last run that has written it began before `run`. The ID of a run begins with its start.
+    /// Says whether the last run that has written this entry began before `run`. The ID of a run begins with its start.
     pub fn is_older_than(&self, run: &Run) -> bool {
         self.run_id < run.run_id
     }
 
+    /// Notes that the holder is left in the same list as the marked resource.
     pub(crate) fn left_with_it(self) -> Holder {
         Holder { found_as: FoundAs::LeftWithIt, ..self }
     }
 
-    /// Whether the holder and the marked resource were left in the same list. Such an entry is for another stack that imports one
-    /// of them. A run that has both resources decides by their rows instead.
+    /// Says whether the holder and the marked resource were left in the same list. Such an entry is for another stack that
+    /// imports one of them. A run that has both resources decides by their rows instead.
     pub(crate) fn is_left_with_it(&self) -> bool {
         self.found_as == FoundAs::LeftWithIt
     }
 
+    /// Makes the entry count only once someone saves or dismisses the holder.
     pub fn if_dismissed(self) -> Holder {
         Holder { awaits_dismissal: true, ..self }
     }
@@ -171,22 +177,23 @@ impl Holder {
         self.awaits_dismissal
     }
 
+    /// Makes the entry count only while a stack records or uses the holder.
     pub(crate) fn while_in_use(self) -> Holder {
         Holder { found_as: FoundAs::InUse, ..self }
     }
 
-    /// Whether it needs the marked resource only while a stack records or uses it.
+    /// Says whether the holder needs the marked resource only while a stack records or uses the holder.
     pub fn is_only_for_use(&self) -> bool {
         self.found_as == FoundAs::InUse
     }
 
-    /// Whether it is about a resource of this type, and not about another one with the same mark.
+    /// Says whether the holder may need a resource of this type, and not another one with the same mark.
     pub(crate) fn may_need_type(&self, resource_type: &str) -> bool {
         self.marked_type.as_deref().is_none_or(|marked| marked == main_type(resource_type))
     }
 
-    /// Whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because resources can
-    /// share a mark: a secret's policy has the ID of the secret, but its delete must not end a need for the secret.
+    /// Says whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because
+    /// resources can share a mark: a secret's policy has the ID of the secret, but its delete must not end a need for the secret.
     pub fn ends_with_marked(&self, resource_type: &str) -> bool {
         match self.meaning() {
             Meaning::Choice(_) | Meaning::UnreadStack => false,
@@ -199,18 +206,18 @@ impl Holder {
         }
     }
 
-    /// Whether it is a saving that the plan of this run may have missed.
+    /// Says whether this entry is a saving that was made after `run` began, so that the plan of the run may have missed it.
     pub fn is_saved_during(&self, run: &Run) -> bool {
         self.kind == HolderKind::Request && ebb_model::id::execution::start_of_run(&self.run_id) > Some(run.timestamp)
     }
 
-    /// Whether it is known to be a resource, as opposed to a snapshot or backups.
+    /// Says whether the holder is known to be a resource, as opposed to a snapshot or backups.
     pub(crate) fn is_resource(&self) -> bool {
         matches!(self.kind, HolderKind::Resource | HolderKind::Dependent) || self.found_as == FoundAs::Outlived
     }
 
-    /// Whether this entry already protects all that `new` would, so that Ebb can skip the write. The stand-in for an unreadable
-    /// mark covers everything, because that mark retains its resource anyway.
+    /// Says whether this entry already protects all that `new` would, so that Ebb can skip the write. The stand-in for an
+    /// unreadable mark covers everything, because that mark retains its resource anyway.
     pub fn covers(&self, new: &Holder) -> bool {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
             && (self.marked_type.is_none() || self.marked_type == new.marked_type)
@@ -221,6 +228,7 @@ impl Holder {
         self.is_unread || says_as_much && self.known().compare(&new.known()) == Sameness::Same
     }
 
+    /// Returns what the entry knows about its resource, for a comparison with a row or a leftover.
     pub(crate) fn known(&self) -> Known<'_> {
         Known {
             id: &self.id,
@@ -233,13 +241,13 @@ impl Holder {
         }
     }
 
-    /// Whether someone who deletes its resource can take a snapshot.
+    /// Says whether someone who deletes the holder can take a final snapshot of it.
     fn leaves_copies(&self) -> bool {
         ebb_catalog::find(&self.resource_type).snapshot.is_some()
     }
 
-    /// Whether it is data without a final snapshot, whose backups still outlive it and need its key, as those of a DynamoDB table do.
-    /// https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
+    /// Says whether the holder is data without a final snapshot, whose backups still outlive it and need its key, as those of a
+    /// DynamoDB table do: <https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html>
     fn may_have_backups(&self) -> bool {
         self.kind != HolderKind::Dependent && !self.leaves_copies() && ebb_catalog::copies::share_key_with(&self.resource_type)
     }
@@ -255,7 +263,7 @@ impl Holder {
         }
     }
 
-    /// Whether it stands for this entry of the list `list`. It can stand for several snapshots.
+    /// Says whether the holder stands for the leftover `entry` of `list`. One holder can stand for several snapshots.
     pub(crate) fn compare_entry(&self, entry: &Entry, list: &StackKey) -> Sameness {
         let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region && self.id == entry.id;
         let itself = || self.compare(&Known::from_entry(entry, &list.region));
@@ -309,30 +317,30 @@ impl Holder {
         (!self.identities.is_empty() && self.identities == identity_hashes(&row, &self.region)).then_some(row)
     }
 
-    /// The stack whose list of leftovers has the holder, or would get it in a teardown. `None` before version 3.
+    /// Returns the stack whose list of leftovers has the holder, or would get it in a teardown. `None` before version 3.
     pub fn stack(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))
     }
 
-    /// Whether a run that started at this time has written it. The ID of a run begins with its start.
+    /// Says whether a run that started at `time` has written this entry. The ID of a run begins with its start.
     pub fn is_of_run_started_at(&self, time: Millis) -> bool {
         self.run_id.split('-').next() == run_id("", time).split('-').next()
     }
 
-    /// A person who has deleted a retained database by hand may be about to restore it, and then needs its key. So only a run with
-    /// `onlyLeftovers` removes such a database from a mark.
+    /// Says whether the holder is a retained database that `run` must leave in the mark. A person who has deleted such a database
+    /// by hand may be about to restore it, and then needs its key. So only a run with `onlyLeftovers` removes it from a mark.
     fn waits_for_leftovers(&self, run: &Run) -> bool {
         let is_retained_database =
             self.kind == HolderKind::Resource && self.leaves_copies() && self.found_as != FoundAs::Deployed;
         is_retained_database && !run.is_of_leftovers()
     }
 
-    /// Whether AWS may be able to tell this run that the need has ended.
+    /// Says whether AWS may be able to tell this run that the need has ended.
     pub fn may_end_in(&self, run: &Run) -> bool {
         !self.kind.is_choice() && !self.waits_for_leftovers(run) && (self.stack().is_some() || self.addressed().is_some())
     }
 
-    /// The entries in the list of [`Holder::stack`] that it may stand for.
+    /// Returns the leftovers that the holder may stand for. `entries` are those of the list of [`Holder::stack`].
     pub fn entries_among<'a>(&self, entries: &'a [Entry]) -> Vec<&'a Entry> {
         let Some(list) = self.stack() else { return Vec::new() };
         entries.iter().filter(|entry| self.compare_entry(entry, &list) != Sameness::Different).collect()
@@ -373,23 +381,23 @@ impl Holder {
         Some(Question { rows, copies_of })
     }
 
-    /// Whether this entry could end because a new resource has taken the holder's name. That never applies to a database or a
-    /// table: someone may have restored it under its old name, and then it still needs the old key.
+    /// Says whether this entry could end because a new resource has taken the holder's name. That never applies to a database or
+    /// a table: someone may have restored it under its old name, and then it still needs the old key.
     pub fn may_have_namesake(&self) -> bool {
         let can_be_restored = self.leaves_copies() || self.may_have_backups();
         self.unique_id.is_some() && !can_be_restored && self.replicas.is_empty() && is_run_id(&self.run_id)
     }
 
-    /// Whether the `current` resource with the holder's name is a new one, which proves that the holder is gone. Another unique
-    /// ID is not enough, because the state's ID can be out of date. AWS must also have created the resource after this entry's
-    /// run began.
+    /// Says whether the `current` resource with the holder's name is a new one, which proves that the holder is gone. Another
+    /// unique ID is not enough, because the state's ID can be out of date. AWS must also have created the resource after this
+    /// entry's run began.
     pub fn is_replaced_by(&self, current: &Current) -> bool {
         let has_other_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| now != own);
         self.may_have_namesake() && has_other_id && current.created_at.is_some_and(|at| run_id("", at) > self.run_id)
     }
 
-    /// Whether Ebb can remove this entry once it has deleted `node`. A snapshot that this delete leaves gets an entry of its own.
-    /// For a database, the unique IDs must match: otherwise the entry may mean an earlier namesake, of which someone has a
+    /// Says whether Ebb can remove this entry once it has deleted `node`. A snapshot that this delete leaves gets an entry of its
+    /// own. For a database, the unique IDs must match: otherwise the entry may mean an earlier namesake, of which someone has a
     /// snapshot.
     pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
         let deleted = Known::from_row(&node.row, &run.region);
