@@ -75,7 +75,10 @@ pub fn share_key_with(name: &str) -> bool {
 /// The service in whose lists the data of this type is, by its name in CloudFormation's types. `None` if the type has no data.
 pub fn service_of(name: &str) -> Option<&str> {
     let has_data = crate::can_hold_data(name) || share_key_with(name) || name == "AWS::EKS::Nodegroup";
-    match name.split("::").nth(1).filter(|_| has_data)? {
+    if !has_data {
+        return None;
+    }
+    match name.split("::").nth(1)? {
         "DocDB" | "Neptune" => Some("RDS"),
         "AutoScaling" | "EKS" | "EMR" => Some("EC2"),
         service => Some(service),

@@ -80,7 +80,10 @@ pub fn is_extended(action: &str) -> bool {
 /// AWS lists every action that a handler may call. Those of other services are for optional features, such as the source maps of a
 /// RUM monitor or a login through Identity Center. If a delete needs one after all, its denial says so.
 pub fn needed_by(name: &str) -> Option<&'static str> {
-    let actions = handler_actions(name).filter(|_| find(name).method == Method::CloudControl)?;
+    if find(name).method != Method::CloudControl {
+        return None;
+    }
+    let actions = handler_actions(name)?;
     let (service, kind) = name.strip_prefix("AWS::")?.split_once("::")?;
     let own = |action: &'static str| action.split_once(':').filter(|(of, _)| plain(of) == plain(service)).map(|(_, call)| call);
     let has_plain_delete = actions

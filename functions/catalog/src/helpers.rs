@@ -50,5 +50,5 @@ pub fn emptied_target(name: &str, properties: &Map<String, Value>) -> Option<Hel
         "Custom::CDKBucketDeployment" => properties.get("RetainOnDelete").is_some_and(|keeps| *keeps != true && *keeps != "true"),
         _ => matches!(name, "Custom::ECRAutoDeleteImages" | "Custom::S3AutoDeleteObjects"),
     };
-    target(name).filter(|_| empties)
+    if empties { target(name) } else { None }
 }

@@ -42,8 +42,11 @@ const CONFIGURES: [(&str, &str); 10] = [
 
 /// The property that names the resource with which AWS deletes a resource of this type.
 pub fn deleted_with(name: &str) -> Option<&'static str> {
+    if OUTSIDE_THE_API.contains(&name) {
+        return None;
+    }
     let found = DELETED_WITH.iter().rev().find(|(start, _)| name.starts_with(start));
-    found.filter(|_| !OUTSIDE_THE_API.contains(&name)).map(|&(_, property)| property)
+    found.map(|&(_, property)| property)
 }
 
 /// The property that names what a resource of this type configures. Without one, it configures what it names in its own service.

@@ -41,7 +41,7 @@ pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), De
         if let Some(owner) = location.account.as_deref().filter(|owner| *owner != account) {
             return refuse(Code::WrongAccount, &format!("account {owner}"));
         }
-        let region = location.region.as_deref().filter(|_| !ebb_catalog::is_global(&resource.resource_type));
+        let region = if ebb_catalog::is_global(&resource.resource_type) { None } else { location.region.as_deref() };
         if let Some(region) = region.filter(|region| *region != resource.region) {
             return refuse(Code::WrongRegion, region);
         }

@@ -204,7 +204,9 @@ async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
 /// Gives each blocker the class that it has for this asker and by the states.
 async fn classed<'a>(mut all: Vec<FoundBlocker<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
     for found in &mut all {
-        if let Some(class) = found.at_delete.filter(|_| cx.asker == Asker::Delete) {
+        if cx.asker == Asker::Delete
+            && let Some(class) = found.at_delete
+        {
             found.blocker.class = class;
         }
         found.attribute(cx).await?;

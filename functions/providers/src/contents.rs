@@ -15,7 +15,7 @@ const NAMED: usize = 5;
 
 /// How many things the container may have in the check. `None` if the delete does not need to be refused, or only the delete can tell.
 pub(crate) fn limit(cx: &Cx<'_>) -> Option<usize> {
-    cx.own_contents.filter(|_| !cx.run.options.delete_data)
+    if cx.run.options.delete_data { None } else { cx.own_contents }
 }
 
 /// Finds the things in a container that the run does not delete before it.
@@ -56,12 +56,13 @@ impl Strangers {
 
     /// Takes a thing that AWS has listed. `name` is for people.
     pub(crate) fn add(&mut self, key: &str, name: &str) {
-        match self.own.iter().position(|own| own == key).filter(|_| self.named > 0) {
-            Some(at) => {
-                self.own.swap_remove(at);
-                self.named -= 1;
-            }
-            None => self.found.push(name.to_owned()),
+        if self.named > 0
+            && let Some(at) = self.own.iter().position(|own| own == key)
+        {
+            self.own.swap_remove(at);
+            self.named -= 1;
+        } else {
+            self.found.push(name.to_owned());
         }
     }
 

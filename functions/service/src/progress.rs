@@ -114,7 +114,10 @@ async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result
     let waiting = resources.iter().filter(|one| one.wait.is_some_and(|wait| wait.awaited != Awaited::Delete)).cloned().collect();
     let mut active = Vec::new();
     for ((id, row), resource) in record.resources.iter().zip(resources) {
-        let Some(ms) = resource.ms.filter(|_| row.is_being_deleted()) else { continue };
+        if !row.is_being_deleted() {
+            continue;
+        }
+        let Some(ms) = resource.ms else { continue };
         active.push(Active {
             name: text::display(id.strip_prefix(&own).unwrap_or(id)),
             construct_path: row.construct_path.clone(),

@@ -266,7 +266,7 @@ impl Job<'_> {
         let checked = with_fence(Arc::new(ReadOnly), delete::check(provider, resource, &ctx)).await;
         let Checked { preflight, blockers, bookmark } = checked;
         // The planner would take a delete with a callback context for one that has begun, and would not check it again.
-        let callback_context = bookmark.filter(|_| self.task.is_preflight()).map(CallbackContext::from);
+        let callback_context = if self.task.is_preflight() { bookmark.map(CallbackContext::from) } else { None };
         let blockers = redacted(blockers, resource);
         let result = TaskResult { blockers, callback_context, ..preflight_result(self.blank(), resource, preflight) };
         let result = with_fence(Arc::new(ReadOnly), plan::complete(result, provider, resource, &ctx)).await;

@@ -41,7 +41,10 @@ impl Holders<'_> {
 
     /// Adds the choices in these marks that are older than the resource which has the name of `row` now.
     pub(crate) async fn add_older_choices(&self, gone: &mut Gone, paths: &[String], row: &Row) {
-        let Some(row) = row.to_date().filter(|_| !self.ctx.run.is_of_leftovers()) else { return };
+        if self.ctx.run.is_of_leftovers() {
+            return;
+        }
+        let Some(row) = row.to_date() else { return };
         for path in paths {
             for choice in self.older_choices(path, &row).await.unwrap_or_default() {
                 if !gone.is_full() {
@@ -98,7 +101,7 @@ impl Holders<'_> {
         let (bucket, mut list, mut lives) = (&**self.bucket, List::default(), Lives::default());
         // No run can change the answer for data that leaves no snapshot.
         let needs_no_list = holder.kind == HolderKind::Resource && holder.to_ask(&holder.region).is_some();
-        if let Some(key) = holder.stack().filter(|_| !needs_no_list) {
+        if !needs_no_list && let Some(key) = holder.stack() {
             // The lock comes first: a teardown writes its list before it releases its lock.
             if self.is_its_run_active(holder, &key).await? {
                 return None;

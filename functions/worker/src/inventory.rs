@@ -123,7 +123,10 @@ impl<'a> StoredInventory<'a> {
     /// How many things the check allows in a container, if `own` are the run's. A dry run counts the stacks of `goesWith` as gone,
     /// but AWS still has what they put into it. `None` if a custom resource of theirs names the container.
     pub(crate) async fn allowed_contents(&self, container: &Row, own: Option<usize>) -> Result<Option<usize>> {
-        let Some(own) = own.filter(|_| self.run.dry_run) else { return Ok(own) };
+        if !self.run.dry_run {
+            return Ok(own);
+        }
+        let Some(own) = own else { return Ok(None) };
         let (rows, id) = (self.going().await?, container.physical_id.as_deref().unwrap_or_default());
         let may_fill = |row: &Row| {
             is_custom_resource(&row.resource_type) && row.properties.values().any(|value| value.to_string().contains(id))

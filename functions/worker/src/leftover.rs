@@ -50,18 +50,24 @@ pub(crate) async fn read(
     let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
     let is_of_stack = nesting::parts_of(&task.id).is_some_and(|(stack, _)| stack == run.stack);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
-    let bar = match found.filter(|_| is_of_stack) {
+    let found = if is_of_stack { found } else { None };
+    let bar = match found {
         None => WhyEntryStays::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),
         // Without the properties in its row, a provider could take a resource for gone.
         Some(Leftover { entry, .. }) if !may_change && !entry.can_be_asked() => {
             WhyEntryStays::new(Code::MissingAddress, "its row cannot be read")
         }
         Some(Leftover { entry, mut row, whole, lives }) => {
-            match entry.bar(run).or_else(|| lives.schema_bar(&entry, schemas)).filter(|_| may_change) {
+            let bar = if may_change { entry.bar(run).or_else(|| lives.schema_bar(&entry, schemas)) } else { None };
+            match bar {
                 Some(bar) => bar,
                 None => {
                     // `check` asks for the proof of a part, which may be that of its whole.
-                    row.remnant.iter_mut().filter(|_| whole.is_some()).for_each(|remnant| remnant.proof = Proof::NotNeeded);
+                    if whole.is_some()
+                        && let Some(remnant) = &mut row.remnant
+                    {
+                        remnant.proof = Proof::NotNeeded;
+                    }
                     return Ok(row);
                 }
             }

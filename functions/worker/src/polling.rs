@@ -56,7 +56,7 @@ impl Polling<'_> {
                 last_error = Some(redact(&format!("{}: {message}", error.reason), resource));
             }
             let Some(wait) = self.wait_for_next_call(&ctx, &next, callback_delay) else {
-                let last_error = last_error.filter(|_| next.error.is_none());
+                let last_error = if next.error.is_none() { last_error } else { None };
                 return TaskResult { last_error, ..delete_result(blank, resource, answer, next) };
             };
             ctx.clock.sleep(wait).await;

@@ -21,7 +21,9 @@ pub(crate) async fn read(
     run: &Run,
     schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
-    if let Some(probe) = task.probe.as_ref().filter(|_| task.mode == TaskMode::CheckRetained) {
+    if task.mode == TaskMode::CheckRetained
+        && let Some(probe) = task.probe.as_ref()
+    {
         return Ok(probe.row(logical_id, &task.resource_type));
     }
     if run.is_of_leftovers() {

@@ -114,7 +114,8 @@ pub(super) fn wide(size: usize, _: &mut fastrand::Rng) -> Map<String, Value> {
 fn random(size: usize, random: &mut fastrand::Rng) -> Map<String, Value> {
     let mut rows = Map::new();
     for n in 0..size {
-        let needs = (0..random.usize(0..4)).filter(|_| n > 0).map(|_| name(random.usize(0..n))).collect();
+        let count = random.usize(0..4);
+        let needs = if n == 0 { Vec::new() } else { (0..count).map(|_| name(random.usize(0..n))).collect() };
         rows.insert(name(n), row("AWS::Lambda::Function", &name(n), json!({"Role": "arn:aws:iam::1:role/r"}), needs));
     }
     rows

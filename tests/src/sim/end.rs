@@ -52,9 +52,9 @@ async fn follow(sim: &Arc<Sim>) -> Option<()> {
             format!("no program may follow these blindly: {offered:?}")
         });
         let has_ended = ENDED.iter().any(|result| output["result"] == *result);
-        match offered.into_iter().find(|input| !tried.contains(input)).filter(|_| !has_ended && tried.len() < MOST_STARTS) {
-            Some(next) => tried.push(next.clone()),
-            None => {
+        match offered.into_iter().find(|input| !tried.contains(input)) {
+            Some(next) if !has_ended && tried.len() < MOST_STARTS => tried.push(next.clone()),
+            _ => {
                 sim.check(Invariant::Advice, has_ended && !has_state(sim), || {
                     format!(
                         "following nextInputs gives {}, and at last {}: {}",

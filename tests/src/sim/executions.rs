@@ -236,8 +236,10 @@ impl Executions {
         self.ended(sim, arn, ExecutionStatus::Aborted);
         let children: Vec<String> =
             self.all().iter().filter(|e| e.parent.as_deref() == Some(arn)).map(|e| e.arn.clone()).collect();
-        for child in children.iter().filter(|_| children_too) {
-            self.stop(sim, child, true);
+        if children_too {
+            for child in &children {
+                self.stop(sim, child, true);
+            }
         }
         true
     }

@@ -29,8 +29,10 @@ pub fn scenario(seed: u64, stacks: usize, with_faults: bool) -> Scenario {
     let rng = Rng::new(seed, "fleet");
     let mut shape = shapes::fleet(&rng, stacks);
     let held = r#"{"owner":"jo@host:1","timestamp":5,"expiresAt":99999999999999,"operation":"deploy"}"#;
-    for stack in shape.fleet.iter().filter(|_| rng.chance(40)) {
-        shape.other_objects.push((format!("cdkd/{stack}/{}/lock.json", shape.region), held.to_owned()));
+    for stack in &shape.fleet {
+        if rng.chance(40) {
+            shape.other_objects.push((format!("cdkd/{stack}/{}/lock.json", shape.region), held.to_owned()));
+        }
     }
     let outsiders = shape.promises.ties.iter().filter(|tie| !shape.is_ours(&tie.by) && rng.chance(600));
     let keep = json!(Kept::new(99_999_999_999_999, "Ana", "demo", 5)).to_string();
@@ -195,7 +197,10 @@ fn check_order(sim: &Sim) {
         let reads = [&file.state["imports"], &file.state["outputReads"]];
         for source in reads.into_iter().flat_map(|r| r.as_array().into_iter().flatten()).filter_map(|r| r["sourceStack"].as_str())
         {
-            let Some(producer) = runs.get(source).filter(|_| source != consumer) else { continue };
+            if source == consumer {
+                continue;
+            }
+            let Some(producer) = runs.get(source) else { continue };
             let deleted = runs.get(consumer).and_then(|run| run.ended.as_ref()).filter(|ended| ended.result.succeeds());
             sim.check(Invariant::Order, deleted.is_some_and(|ended| ended.at <= producer.started_at), || {
                 format!(

@@ -113,7 +113,7 @@ impl<H: Host> Runner<H> {
                     State::Task(task) => {
                         self.host.events(2);
                         let outcome = self.task(scope, task, &value).await;
-                        let next = task.next.clone().filter(|_| !task.end);
+                        let next = if task.end { None } else { task.next.clone() };
                         match outcome {
                             Ok(result) => (store_result(&task.result_path, value, result)?, next),
                             Err(fault) => {
@@ -134,7 +134,8 @@ impl<H: Host> Runner<H> {
                             (None, Some(parameters)) => fill(parameters, &value, &context)?,
                             (None, None) => value.clone(),
                         };
-                        (store_result(&pass.result_path, value, result)?, pass.next.clone().filter(|_| !pass.end))
+                        let next = if pass.end { None } else { pass.next.clone() };
+                        (store_result(&pass.result_path, value, result)?, next)
                     }
                     State::Wait(wait) => {
                         self.host.events(2);

@@ -102,7 +102,9 @@ pub(super) async fn make(sim: &Arc<Sim>) -> Option<()> {
     let mut deletes: BTreeSet<String> =
         open().filter(|row| !is_guarded(row)).filter_map(|row| row["id"].as_str().map(str::to_owned)).collect();
     // The plan has promised to delete another resource under this ID.
-    if let Some(earlier) = earlier.filter(|_| scenario.planning == Planning::Outdated(Change::Replaced)) {
+    if scenario.planning == Planning::Outdated(Change::Replaced)
+        && let Some(earlier) = earlier
+    {
         deletes.remove(&earlier.id);
     }
     let is_refused = open().any(|row| is_guarded(&row)) && scenario.request["skipGuarded"] != true;
@@ -143,7 +145,9 @@ fn earlier_state(sim: &Sim, change: Change) -> Option<Earlier> {
 /// The scenario's request, with the plan if it is bound to one.
 pub(super) fn request(sim: &Sim) -> Value {
     let mut request = sim.scenario.request.clone();
-    if let Some(promise) = sim.promise.get().filter(|_| sim.scenario.planning != Planning::Unbound) {
+    if sim.scenario.planning != Planning::Unbound
+        && let Some(promise) = sim.promise.get()
+    {
         request["plan"] = promise.id.as_str().into();
     }
     request
@@ -151,7 +155,10 @@ pub(super) fn request(sim: &Sim) -> Value {
 
 /// A bound run makes no call that its plan does not show.
 pub(super) fn check_call(sim: &Sim, asked: &Asked, id: &str, call: Call) {
-    let Some(promise) = sim.promise.get().filter(|_| asked.0.get("plan").is_some()) else { return };
+    if asked.0.get("plan").is_none() {
+        return;
+    }
+    let Some(promise) = sim.promise.get() else { return };
     sim.count("calls of bound runs");
     let has_effect = match call {
         Call::Unprotect => promise.effect("unprotected", "id").contains(id),
@@ -164,7 +171,10 @@ pub(super) fn check_call(sim: &Sim, asked: &Asked, id: &str, call: Call) {
 }
 
 pub(super) fn check_log_delete(sim: &Sim, asked: &Asked, name: &str) {
-    let Some(promise) = sim.promise.get().filter(|_| asked.0.get("plan").is_some()) else { return };
+    if asked.0.get("plan").is_none() {
+        return;
+    }
+    let Some(promise) = sim.promise.get() else { return };
     let is_shown = promise.effect("logGroupDeleted", "name").contains(name);
     sim.check(Invariant::Plan, is_shown, || format!("the log group {name} is deleted, which the plan does not show"));
 }

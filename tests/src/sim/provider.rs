@@ -102,7 +102,9 @@ impl Provider for SimProvider {
         self.sim.count("reads of retained resources");
         let id = format!("{}/{}", resource.stack, resource.logical_id);
         // The ID of a listed snapshot begins with that of its source.
-        if let Some((source, _)) = id.split_once("@left-").filter(|_| resource.resource_type.ends_with("Snapshot")) {
+        if resource.resource_type.ends_with("Snapshot")
+            && let Some((source, _)) = id.split_once("@left-")
+        {
             return Ok(self.sim.aws.resources().get(source).is_some_and(|source| source.has_snapshot));
         }
         Ok(self.sim.aws.show(&id, self.sim.now()).0 != Shown::Missing)

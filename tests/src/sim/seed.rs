@@ -176,7 +176,7 @@ pub(super) fn check_reports(sim: &Arc<Sim>) {
         let Some(record) = records.iter().find(|record| record.run.execution == execution.arn) else { continue };
         // If the teardown crashed, its segment or its keeper may have ended the run.
         let crashed = output.get("counts").is_none();
-        if let Some(ended) = record.ended.as_ref().filter(|_| !crashed) {
+        if !crashed && let Some(ended) = record.ended.as_ref() {
             sim.check(Invariant::Truth, output["result"] == ended.result.name(), || {
                 format!("the output of {} has the result {}, its record has {}", execution.name, output["result"], ended.result)
             });

@@ -397,7 +397,10 @@ impl<'a> Names<'a> {
 
     /// The bucket that a custom resource of CDK empties.
     fn bucket_of(&self, row: &Value) -> Option<&'a str> {
-        let name = row["properties"]["BucketName"].as_str().filter(|_| row["resourceType"] == "Custom::S3AutoDeleteObjects")?;
+        if row["resourceType"] != "Custom::S3AutoDeleteObjects" {
+            return None;
+        }
+        let name = row["properties"]["BucketName"].as_str()?;
         self.named("AWS::S3::Bucket", name)
     }
 

@@ -102,7 +102,10 @@ pub(crate) fn handler_actions(name: &str) -> Option<Vec<&'static str>> {
         Method::Provider => !entry.always_by_provider || entry.actions.contains(&"cloudformation:DeleteResource"),
         Method::CustomResource | Method::RecordOnly | Method::NestedStack => false,
     };
-    let registered = registry::find(name).filter(|_| reaches_cloud_control)?;
+    if !reaches_cloud_control {
+        return None;
+    }
+    let registered = registry::find(name)?;
     let mut actions = registered.actions?;
     actions.extend(registered.protection.into_iter().flat_map(|protection| protection.actions));
     actions.extend(registered.reads);

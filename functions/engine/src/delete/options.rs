@@ -5,7 +5,10 @@ use ebb_model::{Code, Context, DeleteError, Resource};
 
 pub(super) fn check(resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
     // What an add-on leaves in its cluster is deleted with the cluster.
-    let property = delete_options::keeping(&resource.resource_type, &resource.properties).filter(|_| !ctx.whole_goes);
+    if ctx.whole_goes {
+        return Ok(());
+    }
+    let property = delete_options::keeping(&resource.resource_type, &resource.properties);
     let message =
         |property| format!("its {property} preserves something that a delete would destroy, and Ebb cannot pass it on to AWS");
     property.map_or(Ok(()), |property| Err(DeleteError::fatal(Code::DeleteOptionUnsupported, message(property))))

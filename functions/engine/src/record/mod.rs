@@ -371,7 +371,7 @@ impl ResourceRecord {
     /// What helps, if its delete has failed with an error of AWS that a rule knows. Ebb's other codes say that themselves.
     pub fn remedy(&self) -> Option<Remedy> {
         let is_of_aws = matches!(self.reason, Some(Reason::Aws(_) | Reason::Ebb(Code::Denied | Code::ResourceTimeout)));
-        self.remedy.filter(|_| self.status == Status::Failed && is_of_aws)
+        if self.status == Status::Failed && is_of_aws { self.remedy } else { None }
     }
 
     pub fn has_reason(&self, code: Code) -> bool {

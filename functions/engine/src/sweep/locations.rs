@@ -36,7 +36,7 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     for Short { mut target, same_external_id, bucket, prefix, select, bucket_location } in Vec::deserialize(deserializer)? {
         let before = locations.last();
         let select = select.or_else(|| Some(before?.select.clone())).ok_or_else(|| D::Error::missing_field("select"))?;
-        if let Some(target) = target.as_mut().filter(|_| same_external_id) {
+        if same_external_id && let Some(target) = target.as_mut() {
             target.external_id = before.and_then(external_id).cloned();
         }
         locations.push(Location { target, bucket, prefix, select, bucket_location });
@@ -48,8 +48,10 @@ fn shortened(locations: &[Location]) -> Vec<Short> {
     let befores = [None].into_iter().chain(locations.iter().map(Some));
     let short = |(location, before): (&Location, Option<&Location>)| {
         let same_external_id = external_id(location).is_some_and(|id| before.and_then(external_id) == Some(id));
-        let Location { target, bucket, prefix, select, bucket_location } = location.clone();
-        let target = target.map(|target| Target { external_id: target.external_id.filter(|_| !same_external_id), ..target });
+        let Location { mut target, bucket, prefix, select, bucket_location } = location.clone();
+        if same_external_id && let Some(target) = &mut target {
+            target.external_id = None;
+        }
         let select = Some(select).filter(|select| before.is_none_or(|before| before.select != *select));
         Short { target, same_external_id, bucket, prefix, select, bucket_location }
     };

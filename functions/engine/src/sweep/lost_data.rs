@@ -58,7 +58,7 @@ fn names(stack: &str, effects: &[EffectGroup], is_meant: impl Fn(EffectKind) -> 
 
 /// A name that is cut would be no use in a flag, so a long path gives way to the logical ID.
 fn name<'a>(stack: &'a str, one: &'a Affected) -> &'a str {
-    let in_aws = one.name.as_deref().filter(|_| label::is_leftover(&one.id));
+    let in_aws = if label::is_leftover(&one.id) { one.name.as_deref() } else { None };
     let mut names = one.construct_path.as_deref().into_iter().chain(in_aws);
     names.find(|name| (1..=MAX_NAME).contains(&name.len())).unwrap_or_else(|| label::logical_id(stack, &one.id))
 }

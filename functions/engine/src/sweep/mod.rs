@@ -200,7 +200,7 @@ impl Sweep {
             total_limit: request.total_limit,
             lists_accounts: request.lists_accounts(),
             locations: request.locations(default_prefix)?,
-            caller: request.caller.filter(|_| is_first_hand(execution, &request.name)),
+            caller: if is_first_hand(execution, &request.name) { request.caller } else { None },
             name: request.name,
             plan: request.plan,
             options: request.options,

@@ -278,7 +278,7 @@ impl StackResult {
 
     /// Of a stack whose teardown does not start.
     pub(crate) fn refused(n: usize, step: u64, why: &RunError) -> Self {
-        let gist = why.gist.clone().filter(|_| why.is(Refusal::Kept));
+        let gist = if why.is(Refusal::Kept) { why.gist.clone() } else { None };
         StackResult { refusal: why.refusal, gist, ..Self::new(n, step, why.run_result, &why.message) }.fitted()
     }
 
@@ -354,10 +354,14 @@ impl StackResult {
         let lost_data = guarded.map(|_| lost_data(output.stack.as_deref().unwrap_or_default(), &output.effects));
         let safeguards = guarded.map(|_| Safeguards::from_effects(output.stack.as_deref().unwrap_or_default(), &output.effects));
         // The first input is the one that ends the stack.
-        let first_input = output.next_inputs.first().filter(|_| result == RunResult::Partial);
+let first_input = if result == RunResult::Partial { output.next_inputs.first() } else { None };
         let to_retain = first_input.map(|next| next.request().retain_resources).filter(|ids| !ids.is_empty());
         let mut message = text::display(&output.message);
-        message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
+        if result == RunResult::Error
+            && let Some(crash) = output.crash
+        {
+            message.push_str(&format!(": {crash}"));
+        }
         message.extend(hint_at_protect_tag(&output.left).map(|hint| format!(". {hint}")));
         // A success needs no message, except for a dry run that found a problem.
         let is_whole = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
@@ -383,7 +387,7 @@ impl StackResult {
             counts,
             report,
             message,
-            gist: output.gist.filter(|_| refusal == Some(Refusal::Kept)),
+            gist: if refusal == Some(Refusal::Kept) { output.gist } else { None },
             is_clean,
             guarded,
             refusal,

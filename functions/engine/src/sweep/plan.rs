@@ -49,7 +49,10 @@ pub enum Binding {
 impl SweepPlan {
     /// `None` unless the sweep is a dry run that has read the location.
     pub fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Option<SweepPlan> {
-        let (selection, _) = location.read.as_ref().filter(|_| sweep.dry_run)?;
+        if !sweep.dry_run {
+            return None;
+        }
+        let (selection, _) = location.read.as_ref()?;
         let stacks = StackReport::all(sweep, location).into_iter().zip(&selection.chosen);
         Some(SweepPlan {
             record_version: RECORD_VERSION,
@@ -106,9 +109,10 @@ impl PlannedStack {
     fn binding(&self) -> Binding {
         let StackReport { plan, run_id, message, .. } = &self.report;
         match plan.outlook {
-            Some(Outlook::Goes | Outlook::Partly) => {
-                run_id.clone().filter(|_| plan.guarded.is_some()).map_or(Binding::States, Binding::DryRun)
-            }
+            Some(Outlook::Goes | Outlook::Partly) => match run_id {
+                Some(run_id) if plan.guarded.is_some() => Binding::DryRun(run_id.clone()),
+                _ => Binding::States,
+            },
             Some(Outlook::Unchecked) => Binding::States,
             Some(Outlook::Refused | Outlook::Waits) | None => {
                 Binding::Stays(message.clone().unwrap_or_else(|| "its dry run has no result".to_owned()))

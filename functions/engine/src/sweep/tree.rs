@@ -194,7 +194,8 @@ pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
     for state in listed {
         let region = state.region.clone().unwrap_or_default();
         let root = (root_of(&state.stack).to_owned(), region.clone());
-        let Some(tree) = trees.get_mut(&root).filter(|_| nesting::is_nested(&state.stack)) else {
+        let root_tree = if nesting::is_nested(&state.stack) { trees.get_mut(&root) } else { None };
+        let Some(tree) = root_tree else {
             let written = BTreeMap::from([(state.stack.clone(), state.last_modified())]);
             let ListedState { stack, facts, reads, .. } = state;
             trees.insert((stack.clone(), region.clone()), Tree { stack, region, facts, reads, written });

@@ -75,8 +75,10 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
 
 /// The warning about a property with which CloudFormation would delete more.
 fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
-    let property =
-        ebb_catalog::delete_options::deleting_more(&row.resource_type, &row.properties).filter(|_| fate.is_deleted())?;
+    if !fate.is_deleted() {
+        return None;
+    }
+    let property = ebb_catalog::delete_options::deleting_more(&row.resource_type, &row.properties)?;
     Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
 }
 

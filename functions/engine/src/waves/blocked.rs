@@ -73,16 +73,20 @@ fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, time
     let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
     let is_said = matches!(&resource.reason, Some(Reason::Aws(code)) if !ebb_catalog::THROTTLES.contains(&code.as_str()));
-    let before = resource.last_error.as_ref().filter(|_| !is_said).map(|error| format!("; the last error of AWS: {error}"));
+    let unsaid = if is_said { None } else { resource.last_error.as_ref() };
+    let before = unsaid.map(|error| format!("; the last error of AWS: {error}"));
     let message = format!("not deleted after {}{last}{}", words::duration(timeout), before.unwrap_or_default());
     // After a time that the request has shortened, it is too early to say that waiting does not help.
-    let remedy = resource.remedy.filter(|_| timeout >= state.critical_path.timeout(node));
+    let remedy = if timeout >= state.critical_path.timeout(node) { resource.remedy } else { None };
     // AWS does not delete a resource that is in use, so another run would not help.
     let by = state.graph.needed_by(node).iter().find(|&&by| state.row(by).is_some_and(ResourceRecord::is_retained));
-    let Some(&by) = by.filter(|_| is_in_use(resource)) else {
-        return DeleteError { remedy, ..DeleteError::fatal(Code::ResourceTimeout, message) };
-    };
-    DeleteError::fatal(Code::HoldsRetained, format!("{message}; {} is retained and needs it", text::display(state.id(by))))
+    if is_in_use(resource)
+        && let Some(&by) = by
+    {
+        let message = format!("{message}; {} is retained and needs it", text::display(state.id(by)));
+        return DeleteError::fatal(Code::HoldsRetained, message);
+    }
+    DeleteError { remedy, ..DeleteError::fatal(Code::ResourceTimeout, message) }
 }
 
 fn is_in_use(resource: &ResourceRecord) -> bool {
@@ -265,7 +269,9 @@ impl Settling<'_, '_> {
             if nesting::id_within(&nodes[n].id, &child).is_some() {
                 failed += usize::from(self.state.status(n) == Some(Status::Failed));
                 skipped += usize::from(self.state.status(n) == Some(Status::Skipped));
-                left = left.or(Some(n).filter(|_| failed + skipped > 0));
+                if left.is_none() && failed + skipped > 0 {
+                    left = Some(n);
+                }
             }
         }
         self.state.waited_for(node, left);

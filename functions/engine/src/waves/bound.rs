@@ -32,9 +32,11 @@ pub(super) fn protection_stays(record: &RunRecord, row: &ResourceRecord) -> bool
 
 /// Notes that a check has found a protection which `removeProtection` would switch off, or a setting of the account that is in force.
 pub(super) fn note_protection(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
+    if !matches!(result.outcome, TaskOutcome::Checked(_)) {
+        return;
+    }
     let is_bound = state.record.binding().is_some();
-    let effect = match result.reason.as_ref().and_then(Reason::code).filter(|_| matches!(result.outcome, TaskOutcome::Checked(_)))
-    {
+    let effect = match result.reason.as_ref().and_then(Reason::code) {
         Some(Code::Protected) => Effect::Unprotected,
         Some(Code::Shared) => Effect::SettingRemoved,
         _ => return,

@@ -50,7 +50,10 @@ fn is_data(row: &Row) -> bool {
 
 /// `None` if that ID could also mean another resource, as `prod` does for a stage.
 fn id_in_cloudformation(row: &Row, run: &Run) -> Option<String> {
-    let id = row.address().ok().filter(|_| is_whole_address(&row.resource_type))?;
+    if !is_whole_address(&row.resource_type) {
+        return None;
+    }
+    let id = row.address().ok()?;
     Some(other_id(&row.resource_type, id, &row.attributes, run).unwrap_or_else(|| id.to_owned()))
 }
 
@@ -119,7 +122,10 @@ pub(super) fn about_stack<'r>(
         if removes_data(run, graph, node) || !may_empty(run, graph, links, &row_of, node).is_empty() {
             return None;
         }
-        let Some(fingerprint) = fingerprint_of(row, run).filter(|_| !row.is_nested_stack() && !record.goes_with_target) else {
+        if row.is_nested_stack() || record.goes_with_target {
+            continue;
+        }
+        let Some(fingerprint) = fingerprint_of(row, run) else {
             continue;
         };
         if is_whole {

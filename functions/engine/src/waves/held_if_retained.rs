@@ -20,7 +20,9 @@ pub(super) fn note(state: &mut PlanState<'_>) {
     // The last one is taken first. The advice begins with the causes, in the order of their IDs.
     next.sort_by_key(|&node| std::cmp::Reverse((state.status(node) == Some(Status::Blocked), state.id(node))));
     let mut seen = BTreeSet::new();
-    while let Some(node) = next.pop().filter(|_| seen.len() < MOST) {
+    while seen.len() < MOST
+        && let Some(node) = next.pop()
+    {
         if seen.insert(node) {
             let held = &held_by(state, node) | &needed_by_guarded(state, node);
             let ids = held.iter().map(|&held| state.id(held).to_owned()).collect();

@@ -18,7 +18,10 @@ pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult]
         keep_unplanned(record);
         choose_groups(record);
     }
-    let Some(graph) = graph(record).filter(|_| !record.run.dry_run) else { return finish };
+    if record.run.dry_run {
+        return finish;
+    }
+    let Some(graph) = graph(record) else { return finish };
     let critical_path = CriticalPath::from_graph(&graph);
     let mut deletes = std::mem::take(&mut record.traces.log_deletes);
     let mut state = PlanState::new(record, &mut deletes, &graph, &critical_path);

@@ -129,13 +129,16 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
 
 /// A throttle says nothing about the resource, so it does not replace an earlier error.
 fn last_error(result: &TaskResult, earlier: Option<String>) -> Option<String> {
+    if result.outcome != TaskOutcome::InProgress {
+        return None;
+    }
     let said = match &result.reason {
         Some(reason @ Reason::Aws(_)) if !is_throttled(reason) => {
             Some(format!("{reason}: {}", result.message.as_deref().unwrap_or_default()))
         }
         _ => result.last_error.clone(),
     };
-    said.map(|said| text::display(&said)).or(earlier).filter(|_| result.outcome == TaskOutcome::InProgress)
+    said.map(|said| text::display(&said)).or(earlier)
 }
 
 /// Decides when a delete in progress is polled again, or tried again after an error.

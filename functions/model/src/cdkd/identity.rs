@@ -51,7 +51,7 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         let is_named = meaning == PhysicalId::PolicyName;
 
         // Old records have the role in the id: `policy:role`.
-        let (name, role) = id.split_once(':').filter(|_| is_named).unwrap_or((id, ""));
+        let (name, role) = if is_named { id.split_once(':').unwrap_or((id, "")) } else { (id, "") };
         let listed =
             properties.iter().filter_map(|name| row.properties.get(*name)).flat_map(json::items).filter_map(Value::as_str);
         let mut holders: BTreeSet<&str> = listed.filter(|holder| !is_masked(holder)).collect();
@@ -62,7 +62,8 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
             let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
             identity(names.collect(), holder)
         };
-        let names = [Some(name), separate_policy_name(id, &row.properties).filter(|_| is_named)].into_iter().flatten();
+        let separate_name = if is_named { separate_policy_name(id, &row.properties) } else { None };
+        let names = [Some(name), separate_name].into_iter().flatten();
         return names.flat_map(|name| holders.iter().map(move |holder| of(holder, name))).collect();
     }
     let mut names: BTreeSet<String> = id.split('|').map(short).collect();
@@ -118,8 +119,11 @@ pub fn unique_with(resource_type: &str) -> Vec<&'static str> {
 
 /// The bucket that a custom resource of CDK's `autoDeleteObjects` empties.
 pub fn emptied_bucket(row: &Row) -> Option<Identity> {
+    if row.resource_type != "Custom::S3AutoDeleteObjects" {
+        return None;
+    }
     let bucket = row.properties.get("BucketName").and_then(Value::as_str).filter(|name| !is_masked(name));
-    bucket.filter(|_| row.resource_type == "Custom::S3AutoDeleteObjects").map(|name| Identity {
+    bucket.map(|name| Identity {
         resource_type: "AWS::S3::Bucket".into(),
         region: String::new(),
         names: BTreeSet::from([name.to_owned()]),

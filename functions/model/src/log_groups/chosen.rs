@@ -24,7 +24,10 @@ pub(super) fn groups(row: &Row) -> Vec<&str> {
         FUNCTION => property(row, "LoggingConfig")["LogGroup"].as_str().into_iter().collect(),
         "AWS::CodeBuild::Project" => {
             let settings = &property(row, "LogsConfig")["CloudWatchLogs"];
-            settings["GroupName"].as_str().filter(|_| settings["Status"] != "DISABLED").into_iter().collect()
+            if settings["Status"] == "DISABLED" {
+                return Vec::new();
+            }
+            settings["GroupName"].as_str().into_iter().collect()
         }
         "AWS::ECS::TaskDefinition" => groups_in_containers(row, "ContainerDefinitions"),
         "AWS::Batch::JobDefinition" => groups_in_containers(row, "ContainerProperties"),
@@ -39,7 +42,7 @@ fn groups_in_containers<'a>(row: &'a Row, containers: &str) -> Vec<&'a str> {
         let driver = DRIVERS.iter().find(|driver| is_true(options.get(driver.creates)))?;
         // A list of leftovers is for one region, where the same name would mean another group.
         let is_elsewhere = options[driver.region].as_str().zip(own_region).is_some_and(|(named, own)| named != own);
-        options[driver.group].as_str().filter(|_| !is_elsewhere)
+        if is_elsewhere { None } else { options[driver.group].as_str() }
     };
     json::items(property(row, containers)).iter().filter_map(group).collect()
 }

@@ -156,7 +156,8 @@ pub const WRITERS: &[Writer] = &[
         ends: airflow,
         owner: |end| {
             let (name, log) = end.rsplit_once('-')?;
-            plain(name).filter(|_| AIRFLOW.iter().any(|(_, known)| *known == log)).map(LogOwner::Airflow)
+            let is_known_log = AIRFLOW.iter().any(|(_, known)| *known == log);
+            if is_known_log { plain(name).map(LogOwner::Airflow) } else { None }
         },
     },
 ];

@@ -67,8 +67,11 @@ async fn replay(evidence: Evidence) -> Replayed {
 
 /// What the delete of the error's type does when it gets the error. `None` if it does not make that call.
 async fn effect(error: &Recorded) -> Option<Class> {
+    if error.role != "worker" {
+        return None;
+    }
     let row = Row {
-        resource_type: error.resource_type.clone().filter(|_| error.role == "worker")?,
+        resource_type: error.resource_type.clone()?,
         operation: error.operation.clone(),
         // CloudTrail records no status.
         status: None,

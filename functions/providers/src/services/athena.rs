@@ -21,7 +21,10 @@ pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
 }
 
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx).filter(|_| !may_empty(r, cx)) else { return Ok(Vec::new()) };
+    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
+    if may_empty(r, cx) {
+        return Ok(Vec::new());
+    }
     let blocker = |found| {
         FoundBlocker::data(found).explained(format!("the workgroup has {found}, and was not deployed with RecursiveDeleteOption"))
     };

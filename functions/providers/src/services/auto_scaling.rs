@@ -109,7 +109,8 @@ async fn unprotect_instances(found: &AutoScalingGroup, cx: &Cx<'_>) -> Result<Op
     ids.sort_unstable();
     // This hasher gives the same value in every call.
     let among = format!("{:016x}", BuildHasherDefault::<DefaultHasher>::new().hash_one(&ids));
-    let released = callback_context::text(cx, RELEASED).filter(|_| callback_context::text(cx, AMONG) == Some(&among));
+    let has_same_instances = callback_context::text(cx, AMONG) == Some(&among);
+    let released = if has_same_instances { callback_context::text(cx, RELEASED) } else { None };
     let done = released.map_or(0, |last| ids.partition_point(|id| *id <= last));
     for (n, id) in ids.iter().enumerate().skip(done) {
         cx.fence.check().await?;

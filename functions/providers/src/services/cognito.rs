@@ -72,7 +72,9 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
 
 /// Cognito blames the trust policy also if the role is deleted: <https://github.com/awslabs/nx-plugin-for-aws/pull/631>
 fn naming_role(mut error: CallError, sms_role: Option<&str>) -> CallError {
-    if let Some(role) = sms_role.filter(|_| error.is(SMS_ROLE_ERRORS)) {
+    if error.is(SMS_ROLE_ERRORS)
+        && let Some(role) = sms_role
+    {
         error.message = format!(
             "Cognito changes the pool's protection only if it can use the SMS role {role}, which may be deleted. Create that role \
              again with its trust policy and sns:Publish, or give the pool another SMS role"

@@ -48,7 +48,8 @@ async fn are_listed(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool>
     for (_, listing) in &lists {
         for copy in listing.items.iter().filter(|copy| is_copy_of(copy, r, counted)) {
             let is_certain = r.unique_id().is_some() && copy.source_id.is_some();
-            copies.push(FoundCopy { key: copy.key.clone().filter(|_| !is_certain), created_at: None });
+            let key = if is_certain { None } else { copy.key.clone() };
+            copies.push(FoundCopy { key, created_at: None });
         }
     }
     if lists.is_empty() || may_need_its_key(&copies, r, counted, cx).await? {

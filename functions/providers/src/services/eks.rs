@@ -97,7 +97,7 @@ async fn volumes<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
         let tags = ec2_tags(volume.tags());
         let is_claimed =
             tag(&tags, &owner_tag(cluster)) == Some("owned") && tag(&tags, "kubernetes.io/created-for/pvc/name").is_some();
-        volume.volume_id().filter(|_| is_claimed)
+        if is_claimed { volume.volume_id() } else { None }
     });
     Ok(claimed
         .map(|id| FoundBlocker::new(Class::LeftBehind, format!("the volume {id}")).resource("AWS::EC2::Volume", id))

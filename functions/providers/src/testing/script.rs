@@ -58,7 +58,10 @@ impl Shared {
 impl Drop for Shared {
     fn drop(&mut self) {
         // A second panic would abort the process and hide the first one.
-        if let Some(missing) = self.missing().filter(|_| !self.may_end_early && !std::thread::panicking()) {
+        if !self.may_end_early
+            && !std::thread::panicking()
+            && let Some(missing) = self.missing()
+        {
             panic!("{missing}");
         }
     }

@@ -125,7 +125,9 @@ pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
 }
 
 pub(crate) fn warn(record: &mut RunRecord) {
-    if let Some(warning) = cancelled_warning(record).filter(|_| record.run.dry_run || record.takes_effect()) {
+    if (record.run.dry_run || record.takes_effect())
+        && let Some(warning) = cancelled_warning(record)
+    {
         record.warn(Caution::NotDeleted, &warning);
     } else if record.traces.is_without_state && !record.traces.candidates.is_empty() {
         let place = if still_in_aws(record).is_some() { "the list of leftovers has it" } else { "the report names it" };
@@ -134,13 +136,19 @@ pub(crate) fn warn(record: &mut RunRecord) {
         );
         record.warn(Caution::NotDeleted, &warning);
     }
-    if let Some(names) = name_warning(record).filter(|_| record.run.dry_run && record.run_error.is_none() || ends_stack(record)) {
+    if (record.run.dry_run && record.run_error.is_none() || ends_stack(record))
+        && let Some(names) = name_warning(record)
+    {
         record.warn(Caution::RetainedNames, &names);
     }
-    if let Some(buckets) = push_warning(record).filter(|_| ends_stack(record)) {
+    if ends_stack(record)
+        && let Some(buckets) = push_warning(record)
+    {
         record.warn(Caution::LeftExposed, &buckets);
     }
-    if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {
+    if record.run.options.delete_logs
+        && let Some(logs) = logs_warning(record)
+    {
         record.warn(Caution::General, &logs);
     }
 }

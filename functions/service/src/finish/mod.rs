@@ -288,7 +288,9 @@ impl<'a> Finisher<'a> {
             let (settled, responses, results) =
                 tokio::join!(settled, remove_responses(&patient, &record), results::remove(&patient, self.run));
             let settled = settled?;
-            if let Some(digests) = record.stacks.get_mut(&self.run.stack).filter(|_| settled.is_kept) {
+            if settled.is_kept
+                && let Some(digests) = record.stacks.get_mut(&self.run.stack)
+            {
                 digests.removed = false;
             }
             // Before the list: the next run would not know which marks name an entry that has left it.

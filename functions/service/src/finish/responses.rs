@@ -38,8 +38,11 @@ async fn remove(bucket: &dyn Bucket, key: &str) -> Option<String> {
 
 /// Deletes every version of the signals of each deleted handle. No lifecycle rule of cdkd covers them. Returns warnings.
 async fn remove_signals(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+    if record.run.dry_run {
+        return Vec::new();
+    }
     let is_deleted = |row: &&ResourceRecord| row.resource_type == wait_signals::HANDLE && row.status == Status::Deleted;
-    let handles = record.resources.values().filter(is_deleted).filter(|_| !record.run.dry_run);
+    let handles = record.resources.values().filter(is_deleted);
     let keys: Vec<&str> = handles.filter_map(|row| wait_signals::key(&row.physical_id, bucket.name())).collect();
     let mut warnings = Vec::new();
     for key in keys {

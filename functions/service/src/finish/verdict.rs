@@ -149,7 +149,7 @@ fn why_retained(record: &RunRecord) -> String {
     for (n, (id, row)) in retained.iter().enumerate() {
         // A reason follows the last of its resources.
         let is_repeated = n + 1 < MAX_NAMES && retained.get(n + 1).is_some_and(|(_, next)| next.message == row.message);
-        let why = row.message.as_deref().filter(|_| !is_repeated).map(|why| format!(" ({})", text::brief(why, 120)));
+        let why = if is_repeated { None } else { row.message.as_deref().map(|why| format!(" ({})", text::brief(why, 120))) };
         names.push(verbatim(&text::brief(name_in(&record.run.stack, id), 80)) + &why.unwrap_or_default());
     }
     format!(": {}", text::first(&names, MAX_NAMES, ", "))

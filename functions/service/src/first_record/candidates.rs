@@ -109,14 +109,16 @@ pub(super) async fn find(
     let tried_creates = events.runs.iter().flat_map(PastRun::tried_creates).collect();
     let lacks_success = !states.is_empty() && !events.runs.iter().any(PastRun::is_successful_deployment);
     let mut without_policy = Reasons::new();
-    for file in files.all().filter(|_| !at.run.options.delete_retained) {
-        without_policy.extend(doubts::without_policy(
-            nodes,
-            &file.key.stack,
-            &file.doc,
-            file.deployed_at.unwrap_or(Millis::MAX),
-            &events.runs,
-        ));
+    if !at.run.options.delete_retained {
+        for file in files.all() {
+            without_policy.extend(doubts::without_policy(
+                nodes,
+                &file.key.stack,
+                &file.doc,
+                file.deployed_at.unwrap_or(Millis::MAX),
+                &events.runs,
+            ));
+        }
     }
     let doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
     Ok(Found {

@@ -170,7 +170,7 @@ fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -
     let deployment = last_deployment(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
     let states = survey.files.values().map(|file| &file.doc);
     let unknown_fields = warn_of_unknown_fields(states.chain(survey.lives.with_accepted_schemas(at.guardrails.schemas)));
-    let root = survey.files.get(&at.run.stack).filter(|_| at.run.dry_run);
+    let root = if at.run.dry_run { survey.files.get(&at.run.stack) } else { None };
     let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
     let is_without_state = survey.files.get(&at.run.stack).is_some_and(|file| file.is_of_journal());
     let mut digests = BTreeMap::new();

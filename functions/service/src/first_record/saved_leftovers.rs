@@ -44,7 +44,9 @@ pub(super) async fn offer(
     run.options.delete_retained |= needs_option;
     let deleted = deleted_by(at, &run, gone).await?;
     for (id, entry) in saved {
-        if let Some(row) = record.resources.get_mut(id).filter(|_| deleted.contains(&entry.key())) {
+        if deleted.contains(&entry.key())
+            && let Some(row) = record.resources.get_mut(id)
+        {
             row.foreseen.offer = Some(if needs_option { Offer::ConfirmRetained } else { Offer::Confirm });
         }
     }

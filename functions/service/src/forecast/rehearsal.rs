@@ -139,7 +139,9 @@ impl<'a> Rehearsal<'a> {
 
     /// What the sweep chooses when the clock shows `now`. A sweep of leftovers looks only at these `lists`, if they are given.
     pub async fn start(&mut self, mut sweep: Sweep, now: Millis, lists: Option<&BTreeSet<StackRef>>) -> Result<Round> {
-        if let Some(lists) = lists.filter(|_| sweep.is_of_leftovers()) {
+        if sweep.is_of_leftovers()
+            && let Some(lists) = lists
+        {
             sweep.locations.retain_mut(|location| narrow(&mut location.select, lists));
         }
         let (deps, mut all) = (self.deps(now), Vec::new());

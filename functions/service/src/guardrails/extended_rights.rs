@@ -44,7 +44,10 @@ pub(crate) async fn foresee(record: &mut RunRecord, graph: &Graph, deps: &Planne
         // A teardown needs this only for its progress.
         false => are_granted(&record.run, deps).await.unwrap_or(true),
     };
-    for id in functions.iter().filter(|_| !is_fast) {
+    if is_fast {
+        return Ok(());
+    }
+    for id in &functions {
         if let Some(row) = record.resources.get_mut(id) {
             row.foreseen.leaves_interfaces = true;
         }
@@ -54,7 +57,10 @@ pub(crate) async fn foresee(record: &mut RunRecord, graph: &Graph, deps: &Planne
 
 /// For the plan of a stack in another account. This is only advice, so a role whose tags cannot be read gets none.
 pub(crate) async fn advice_for_role(run: &Run, deps: &PlannerDeps) -> Option<String> {
-    let target = run.target.as_ref().filter(|_| run.dry_run)?;
+    if !run.dry_run {
+        return None;
+    }
+    let target = run.target.as_ref()?;
     role_rights::advice(&*deps.services.accounts, target, &run.run_id).await.ok()?
 }
 

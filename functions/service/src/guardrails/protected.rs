@@ -121,7 +121,7 @@ fn judge(
 ) -> StackProtection {
     let summaries: Vec<(&str, &StateSummary)> = states.iter().filter_map(|state| summary_of(state)).collect();
     let refusal = now.refusal(root, &summaries);
-    let lost = before.and_then(|before| before.refusal(root, &summaries)).filter(|_| refusal.is_none());
+    let lost = if refusal.is_none() { before.and_then(|before| before.refusal(root, &summaries)) } else { None };
     let is_unreadable = states.iter().any(|state| state.listed.stack == root.stack && summary_of(state).is_none());
     let for_now = is_kept.then_some("a keep, until its date").or(is_unreadable.then_some("a state that Ebb cannot read"));
     StackProtection {

@@ -71,7 +71,8 @@ impl Site {
 
     /// Whether a request with this target, bucket and prefix means its stacks. Other stacks can have the same names.
     pub fn lists(&self, target: Option<&Target>, bucket: Option<&str>, prefix: &str) -> bool {
-        let bucket = bucket.or(self.apps_bucket.as_deref().filter(|_| target.is_none()));
+        let apps_bucket = if target.is_none() { self.apps_bucket.as_deref() } else { None };
+        let bucket = bucket.or(apps_bucket);
         target.map_or(self.is_home, |target| account_of_role(&target.role_arn) == self.account)
             && bucket.map_or(self.is_default, |bucket| bucket == self.bucket.name())
             && prefix == self.prefix

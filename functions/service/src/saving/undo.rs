@@ -33,8 +33,10 @@ pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<Und
 async fn undo_in(bucket: &dyn Bucket, run: &Run, agreed: Option<&str>, deps: &KeeperDeps) -> Result<UndoAnswer> {
     let run = saving::with_region(bucket, run).await?;
     let answer = deps.saver(bucket).undo(&run, agreed).await?;
-    for data in answer.data.iter().filter(|_| answer.is_undone) {
-        tracing::info!(stack = %run.stack, region = %run.region, id = %data.id, "choice undone");
+    if answer.is_undone {
+        for data in &answer.data {
+            tracing::info!(stack = %run.stack, region = %run.region, id = %data.id, "choice undone");
+        }
     }
     Ok(UndoAnswer { region: Some(run.region), ..answer })
 }

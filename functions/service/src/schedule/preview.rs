@@ -43,7 +43,11 @@ pub fn check(definition: &Definition, deps: &OverviewDeps) -> Result<Starts> {
 fn checked(definition: &Definition, deps: &OverviewDeps) -> Result<Checked> {
     let invalid = |message: String| RunResult::InvalidRequest.because(message);
     let (when, now) = (When::parse(&definition.expression, &definition.timezone)?, deps.services.clock.now());
-    let first = definition.first.unwrap_or_else(|| now + when.period().filter(|_| definition.waits_first).unwrap_or(0));
+    let first = match definition.first {
+        Some(first) => first,
+        None if definition.waits_first => now + when.period().unwrap_or(0),
+        None => now,
+    };
     let never =
         || invalid(format!("the schedule {} never starts: choose a time in the future", text::escaped(&definition.expression)));
     let at = when.next(now, first).ok_or_else(never)?;
@@ -68,7 +72,9 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     let mut may_delete_more = start.sweep.is_of_leftovers() && start.may_delete(ByItself::NeedsMore);
     match start.choices(|_| !start.is_of_nested_stack(), deps).await {
         Ok(choices) => {
-            preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
+            if start.starts == Starts::Sweep {
+                preview.warnings.extend(unmatched(&start.sweep, &choices));
+            }
             too_old.extend(choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| one.may_hide_protection.clone()));
             let mut excluded = choices.iter().flat_map(|choice| &choice.selection).flat_map(|one| &one.excluded);
             may_delete_more |= excluded.any(|one| start.may_delete(one.by_itself()));
@@ -127,7 +133,7 @@ fn unmatched(sweep: &Sweep, choices: &[Choice]) -> Vec<String> {
 async fn open_failures(sweep: &Sweep, choices: &[Choice], deps: &OverviewDeps) -> Vec<Failures> {
     let chosen =
         |choice: &Choice| Vec::from_iter(choice.selection.iter().flat_map(|one| &one.chosen).map(|one| one.stack.clone()));
-    let names = Vec::from_iter(choices.iter().filter(|_| !sweep.is_of_leftovers()).flat_map(chosen));
+    let names = if sweep.is_of_leftovers() { Vec::new() } else { Vec::from_iter(choices.iter().flat_map(chosen)) };
     if names.is_empty() {
         return vec![Failures::new(); choices.len()];
     }

@@ -280,12 +280,14 @@ impl<'a> Timeline<'a> {
             self.fates.notes.push(nothing(&refusal.message));
             return track.dues.clear();
         }
-        if let Some(refusal) = of_round.as_ref().filter(|_| track.refusal.is_none()) {
+        if track.refusal.is_none()
+            && let Some(refusal) = of_round.as_ref()
+        {
             let fix = "`ebb schedule show` prints the command that replaces the schedule";
             track.refusal = Some(format!("{}. {fix}", nothing(&refusal.message)));
             self.fates.notes.extend(track.refusal.clone());
         }
-        let refusal = track.refusal.as_ref().filter(|_| of_round.is_some());
+        let refusal = if of_round.is_some() { track.refusal.as_ref() } else { None };
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(RehearsedFate::Chosen) => refusal.is_some(),
             None if track.backlog.has(&due.subject.stack) => true,

@@ -141,7 +141,10 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &PlannerDeps) -> Re
         }
         let mut answer =
             AuthorizeAnswer { next: SweepNext::Sweep, sweep: sweep.clone(), groups, notice: None, fail: FailState::default() };
-        let Some(until) = sweep.notice_until.filter(|_| !announced.is_empty()) else { return Ok(answer) };
+        if announced.is_empty() {
+            return Ok(answer);
+        }
+        let Some(until) = sweep.notice_until else { return Ok(answer) };
         // The state machine has the request and the answer at the same time.
         let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
         let ebb = Ebb::from_execution(&sweep.execution, deps.services.defaults.as_ref());

@@ -146,8 +146,11 @@ impl Candidates<'_> {
     }
 
     fn tree_of(self, tie: &Tie) -> Option<usize> {
+        if tie.prefix != self.location.prefix {
+            return None;
+        }
         let is_meant = |tree: &Tree| root_of(&tree.stack) == tie.stack && tree.region == tie.region;
-        self.trees.iter().position(is_meant).filter(|_| tie.prefix == self.location.prefix)
+        self.trees.iter().position(is_meant)
     }
 
     fn run(self, n: usize) -> Run {
@@ -162,7 +165,8 @@ pub(crate) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported:
         let prefixes = Prefixes { bucket, index: &deps.index, key, ignored: &deps.guardrails.ignored_prefixes };
         let all = prefixes.states(|_| false).await.map_err(RunError::from)?;
         let busy = all.states.iter().find_map(|(prefix, state)| match &state.content {
-            Content::Withheld(why) if *prefix == key.prefix => Some(why.clone()).filter(|_| !is_reported),
+            Content::Withheld(_) if *prefix == key.prefix && is_reported => None,
+            Content::Withheld(why) if *prefix == key.prefix => Some(why.clone()),
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
         });

@@ -57,7 +57,10 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &PlannerDeps) -> Resu
 
 /// Hints that stay are deleted with the old history.
 async fn remove_hints(sweep: &Sweep, selected: &Selected, bucket: &dyn Bucket) {
-    let Some(location) = sweep.locations.get(selected.location).filter(|_| selected.chosen > 0) else { return };
+    if selected.chosen == 0 {
+        return;
+    }
+    let Some(location) = sweep.locations.get(selected.location) else { return };
     if let Some(cause) = results::remove_hints(bucket, &location.prefix, &sweep.sweep_id).await {
         tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, cause, "hints not deleted");
     }

@@ -50,8 +50,10 @@ pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) 
         denied_options: list("denied"),
         ..run
     };
-    for stack in ["S", "S~Child"].into_iter().filter(|_| !run.dry_run) {
-        fixture.put_lock(&run.key().sibling(stack), &run, None);
+    if !run.dry_run {
+        for stack in ["S", "S~Child"] {
+            fixture.put_lock(&run.key().sibling(stack), &run, None);
+        }
     }
     let mut segment = Segment::new(fixture, run.clone());
     for _ in 0..30 {
@@ -59,7 +61,9 @@ pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) 
         if answer.next == PlanNext::Finish {
             return fixture.record(&run);
         }
-        if let Some(stack) = world.goes_meanwhile.filter(|_| answer.tasks.iter().any(|task| !task.is_preflight())) {
+        if let Some(stack) = world.goes_meanwhile
+            && answer.tasks.iter().any(|task| !task.is_preflight())
+        {
             fixture.bucket.memory.raw_delete(&format!("cdkd/{stack}/{REGION}/state.json"));
         }
         let result = |task: &ebb_engine::Task| {

@@ -40,8 +40,10 @@ struct Ended {
 fn locked(fixture: &Fixture, run_id: &str, options: Value) -> Run {
     let run = Run { run_id: run_id.into(), ..run("S", "us-east-1", options) };
     let has_state = |stack: &&str| *stack == "S" || fixture.object(&run.key().sibling(stack).state()).is_some();
-    for stack in ["S", "S~Child"].into_iter().filter(has_state).filter(|_| !run.dry_run) {
-        fixture.put_lock(&run.key().sibling(stack), &run, None);
+    if !run.dry_run {
+        for stack in ["S", "S~Child"].into_iter().filter(has_state) {
+            fixture.put_lock(&run.key().sibling(stack), &run, None);
+        }
     }
     run
 }

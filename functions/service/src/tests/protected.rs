@@ -77,8 +77,10 @@ fn tree(nesting: Nesting, guardrail: Option<Refusal>, marked: &'static str, is_r
         let tags = json!({"ebb:protect": has(Refusal::ProtectTag).to_string()});
         let mut state: Value = serde_json::from_str(&state(resource_type, tags, has(Refusal::TerminationProtection))).unwrap();
         state["region"] = "us-east-1".into();
-        for n in (0..9).filter(|_| has(Refusal::MaxResources)) {
-            state["resources"][format!("Copy{n}")] = state["resources"]["It"].clone();
+        if has(Refusal::MaxResources) {
+            for n in 0..9 {
+                state["resources"][format!("Copy{n}")] = state["resources"]["It"].clone();
+            }
         }
         let policy = if stack == "Shop" && nesting == Nesting::RetainedByPolicy { "Retain" } else { "Delete" };
         let nested = json!({"resourceType": "AWS::CloudFormation::Stack", "physicalId": stack, "deletionPolicy": policy, "properties": {}});
@@ -129,7 +131,7 @@ async fn a_stack_is_listed_as_protected_exactly_if_its_teardown_is_refused() {
                 }
                 // The pattern also names the stack that is nested in the unreadable one.
                 let is_denied_inside = guardrail == Some(Refusal::DenyStacks) && marked == "Shop~Vault";
-                let expected = guardrail.filter(|_| is_readable || is_denied_inside);
+                let expected = if is_readable || is_denied_inside { guardrail } else { None };
                 let answers = [listed(&fixture).await, refused(&fixture, request).await];
                 assert_eq!(answers, [expected; 2], "{nesting:?}, {guardrail:?} in {marked}, readable: {is_readable}");
             }
@@ -141,7 +143,7 @@ async fn a_stack_is_listed_as_protected_exactly_if_its_teardown_is_refused() {
 async fn remove_protection_lifts_only_termination_protection() {
     for guardrail in GUARDRAILS {
         let fixture = tree(Nesting::RetainedByPolicy, Some(guardrail), "Shop~Vault", true);
-        let expected = Some(guardrail).filter(|_| guardrail != Refusal::TerminationProtection);
+        let expected = if guardrail == Refusal::TerminationProtection { None } else { Some(guardrail) };
         assert_eq!(refused(&fixture, json!({"stack": "Shop", "removeProtection": true})).await, expected);
     }
 }
@@ -150,7 +152,7 @@ async fn remove_protection_lifts_only_termination_protection() {
 async fn a_nested_stack_has_the_protection_of_its_tree_but_its_own_size() {
     for guardrail in GUARDRAILS {
         let fixture = tree(Nesting::Deleted, Some(guardrail), "Shop~Vault", true);
-        let expected = Some(guardrail).filter(|_| guardrail != Refusal::MaxResources);
+        let expected = if guardrail == Refusal::MaxResources { None } else { Some(guardrail) };
         assert_eq!(refused(&fixture, json!({"stack": "Shop~Vault~Inner", "allowNestedChild": true})).await, expected);
     }
 }
@@ -163,7 +165,7 @@ async fn a_mark_in_any_state_of_the_next_life_protects_the_leftovers() {
             let (run, deps) = (run("Shop", "us-east-1", json!({"onlyLeftovers": true})), &fixture.deps);
             let checked =
                 ebb_store::leftovers::check_stack(&*fixture.bucket, &*deps.services.clock, &run, &deps.guardrails).await;
-            let expected = Some(guardrail).filter(|_| ![Refusal::DenyTypes, Refusal::MaxResources].contains(&guardrail));
+            let expected = if [Refusal::DenyTypes, Refusal::MaxResources].contains(&guardrail) { None } else { Some(guardrail) };
             assert_eq!(checked.err().map(|error| error.refusal.unwrap()), expected, "{marked}");
         }
     }

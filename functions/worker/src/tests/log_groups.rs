@@ -28,7 +28,7 @@ async fn no_call_is_made_without_the_option_a_default_name_the_lock_or_the_guard
     no_lock.lock("Orders", "{}");
     let var = |name: &str| Some(if name == "EBB_APP" { "ebb" } else { "AWS::Logs::*" }.to_owned());
     denied.deps.guardrails =
-        Guardrails::from_vars(|name| var(name).filter(|_| ["EBB_APP", "EBB_DENY_TYPES"].contains(&name))).unwrap();
+        Guardrails::from_vars(|name| if ["EBB_APP", "EBB_DENY_TYPES"].contains(&name) { var(name) } else { None }).unwrap();
     for fixture in [not_asked, no_lock, denied, deleting("/team/api"), deleting("/aws/lambda/ebb-worker")] {
         let result = fixture.delete().await;
         assert_eq!(fixture.call_count(), 0, "{result:?}");

@@ -113,7 +113,8 @@ impl Sessions {
         if is_new {
             self.organization.call(CALL).await;
         }
-        let bucket = self.organization.buckets.get(account_of(target)).filter(|_| self.organization.roles == Roles::Work);
+        let bucket =
+            if self.organization.roles == Roles::Work { self.organization.buckets.get(account_of(target)) } else { None };
         let why = "its trust policy must name this installation's functions and the external id";
         bucket.ok_or_else(|| RunResult::AccessDenied.because(format!("sts:AssumeRole of {role} is denied: {why}")))
     }

@@ -117,7 +117,9 @@ impl Oracle {
             if part.id().is(FUNCTION) {
                 self.known.entry(part.log_group().id()).or_default();
             }
-            if let Some(cluster) = part.names.first().filter(|_| is_member(part)) {
+            if is_member(part)
+                && let Some(cluster) = part.names.first()
+            {
                 self.known.entry(cluster.clone()).or_default().named.insert(part.id());
             }
         }

@@ -159,7 +159,7 @@ impl Provider for AccountProvider {
             let claim = Some(format!("the CloudFormation stack {stack} has it"));
             return Ok(Standing { claim, is_in_cloudformation: true, ..Standing::default() });
         }
-        let function = id.physical_id.strip_prefix("/aws/lambda/").filter(|_| id.is(LOG_GROUP));
+        let function = if id.is(LOG_GROUP) { id.physical_id.strip_prefix("/aws/lambda/") } else { None };
         let has_owner = function.is_some_and(|name| self.account().contents().things.contains_key(&Id::plain(FUNCTION, name)));
         Ok(Standing {
             claim: has_owner.then(|| "its function exists".to_owned()),

@@ -19,7 +19,10 @@ pub(super) struct Template {
 /// Changes of a deployment. Each of them deploys the stack if it has no state.
 impl Story {
     pub(super) fn template(&self, stack: &str) -> Template {
-        self.templates.get(&key_of(stack).state()).filter(|_| self.has_state(stack)).cloned().unwrap_or_default()
+        match self.templates.get(&key_of(stack).state()) {
+            Some(template) if self.has_state(stack) => template.clone(),
+            _ => Template::default(),
+        }
     }
 
     /// Deploys the stack again with these parts, each in place of its earlier row.

@@ -407,8 +407,9 @@ impl Story {
     /// The objects of [`Story::stored`] with their contents, for the message of a test.
     pub fn text_of_stored(&self) -> String {
         let objects = self.sim.bucket.snapshot();
-        let text_of =
-            |key: &String| objects.get(key).filter(|_| !has_rows(key)).map(|body| String::from_utf8_lossy(body).into_owned());
+        let text_of = |key: &String| {
+            if has_rows(key) { None } else { objects.get(key).map(|body| String::from_utf8_lossy(body).into_owned()) }
+        };
         self.stored().iter().map(|key| format!("\n{key} {}", text_of(key).unwrap_or_default())).collect()
     }
 

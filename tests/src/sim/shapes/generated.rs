@@ -209,7 +209,9 @@ pub(super) fn custom(rng: &Rng, stack: &str, n: usize, rows: &mut Map<String, Va
     let mut depends = vec![function.clone()];
     depends.extend(needs);
     let (mut resource_type, mut properties) = ("Custom::Seed", json!({"ServiceToken": function_arn}));
-    if let Some((bucket, bucket_name)) = bucket.filter(|_| rng.chance(600)) {
+    if let Some((bucket, bucket_name)) = bucket
+        && rng.chance(600)
+    {
         (resource_type, properties["BucketName"]) = ("Custom::S3AutoDeleteObjects", bucket_name);
         depends.push(bucket);
     }

@@ -18,7 +18,10 @@ pub(super) struct Tied {
 /// Gives some of the `stacks` a table or a topic. A later stack needs it, or one outside the fleet needs, grants or watches it.
 pub(super) fn add(rng: &Rng, stacks: &[String], files: &mut [File]) -> Tied {
     let mut tied = Tied::default();
-    for (n, stack) in stacks.iter().enumerate().filter(|_| rng.chance(150)) {
+    for (n, stack) in stacks.iter().enumerate() {
+        if !rng.chance(150) {
+            continue;
+        }
         let (name, is_store) = (format!("{stack}-Named5C2E8A17-b3d94f60"), rng.chance(500));
         let arn = |service: &str, kind: &str| format!("arn:aws:{service}:us-east-1:123456789012:{kind}{name}");
         let (resource_type, value, arn) = match is_store {

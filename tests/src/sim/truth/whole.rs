@@ -61,7 +61,7 @@ impl Truth {
         let (shape, now) = (&sim.scenario.shape, sim.now());
         let resources = sim.aws.resources();
         let mut kept: BTreeSet<&str> = resources.values().filter(|of| of.row.retained).map(|of| of.row.id.as_str()).collect();
-        let mut next: Vec<&str> = kept.iter().copied().filter(|_| shape.promises.holds_the_state()).collect();
+        let mut next: Vec<&str> = if shape.promises.holds_the_state() { kept.iter().copied().collect() } else { Vec::new() };
         while let Some(id) = next.pop() {
             next.extend(resources[id].row.needs.iter().map(String::as_str).filter(|need| kept.insert(*need)));
         }

@@ -84,7 +84,9 @@ impl Rollbacks {
         let mut orphans = before["orphans"].as_array().cloned().unwrap_or_default();
         for (id, record) in before["resources"].as_object().into_iter().flatten() {
             let rollback = self.undone.iter().rfind(|(undone, then)| *undone == record["physicalId"] && *then <= at + ROUNDING);
-            if let Some((_, then)) = rollback.filter(|_| state["resources"].get(id).is_none()) {
+            if state["resources"].get(id).is_none()
+                && let Some((_, then)) = rollback
+            {
                 orphans.retain(|older| older["logicalId"] != *id);
                 orphans.push(json!({"logicalId": id, "orphanedAt": then, "state": record}));
             }

@@ -30,7 +30,9 @@ impl ReadStack<'_> {
     pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
         let too_young =
             select.older_than.and_then(|age| self.too_young(age)).or_else(|| self.deployed_since(select.deployed_before?));
-        if let Some(run_error) = self.facts.unreadable_nested.as_ref().filter(|_| select.reads_tags()) {
+        if select.reads_tags()
+            && let Some(run_error) = self.facts.unreadable_nested.as_ref()
+        {
             return too_young.or_else(|| Some(Excluded::unreadable(self.tree, run_error)));
         }
         let other_tags = select.tags.iter().filter_map(|(tag, value)| self.other_value(tag, value));

@@ -71,7 +71,7 @@ impl LocationReport {
             prefix: request.map(|request| request.prefix.clone()),
             chosen: selected.chosen,
             excluded: selected.excluded,
-            selection: uri(sweep.selection_key(selected.location)).filter(|_| selected.error.is_none()),
+            selection: if selected.error.is_none() { uri(sweep.selection_key(selected.location)) } else { None },
             report: location.reported.then(|| ReportFiles { json: uri(sweep.report_key(selected.location)), html, url }),
             error: selected.error.clone(),
             message: selected.message.clone(),

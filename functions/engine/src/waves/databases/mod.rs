@@ -41,7 +41,7 @@ pub(super) fn snapshots(graph: &Graph, rows: &[Option<&ResourceRecord>], node: u
         let Node { row, fate, .. } = &graph.nodes()[n];
         let goes = rows[n].is_some_and(|row| row.is_open() && row.shared.is_none());
         let has_own_data = final_snapshot::has_own_data(row);
-        ebb_catalog::find(&row.resource_type).snapshot_quota.filter(|_| *fate == Fate::Snapshot && goes && has_own_data)
+        if *fate == Fate::Snapshot && goes && has_own_data { ebb_catalog::find(&row.resource_type).snapshot_quota } else { None }
     };
     quota(node).map_or(0, |own| (0..rows.len()).filter(|&other| quota(other) == Some(own)).count())
 }

@@ -24,7 +24,7 @@ fn a_key_stays_for_the_backup_of_a_table_that_the_other_stack_gives_up_during_th
         share(&mut bench.record, &bench.graph, &bench.critical_path, &other);
         bench.plan(&[]);
         let answer = |task: &crate::Task| TaskResult {
-            other_copies: found.filter(|_| task.asks_for_copies),
+            other_copies: if task.asks_for_copies { found } else { None },
             ..TaskResult::new(&task.id, task.step, CLEAR)
         };
         bench.plan(&bench.tasks().iter().map(answer).collect::<Vec<_>>());

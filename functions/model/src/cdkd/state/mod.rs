@@ -151,7 +151,7 @@ impl StateDoc {
     /// have unresolved references, because only the whole state has their values.
     pub fn span(&self, logical_id: &str) -> Option<Range<usize>> {
         let (index, _, text) = self.resources.get_full(logical_id)?;
-        self.spans.get(index).filter(|_| !unresolved::may_be_in(text)).cloned()
+        if unresolved::may_be_in(text) { None } else { self.spans.get(index).cloned() }
     }
 
     /// All resources in the file's order, then the remnants. Each one is parsed when the iterator reaches it.
@@ -238,7 +238,10 @@ impl StateDoc {
 
     /// Refuses to tear a nested stack down by itself, unless the request allows it.
     pub fn refuse_nested(&self, allowed: bool) -> Result<()> {
-        let Some(parent) = self.parent().filter(|_| !allowed) else { return Ok(()) };
+        if allowed {
+            return Ok(());
+        }
+        let Some(parent) = self.parent() else { return Ok(()) };
         let (id, parent) = (text::cut(&parent.logical_id, 255), text::cut(&parent.stack, 255));
         let why = format!("this is the nested stack {id} of {parent}; tear {parent} down");
         let alone = Choice::new("To tear it down alone", RequestOption::AllowNestedChild.field(), true);

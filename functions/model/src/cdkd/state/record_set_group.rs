@@ -51,7 +51,10 @@ pub fn remove_members(properties: &mut Map<String, Value>, positions: &[usize]) 
 impl Row {
     /// For a group: each of its records, with the group's logical id. Nothing for another type.
     pub fn records_of_group(&self) -> Vec<Row> {
-        let id = self.physical_id.as_deref().filter(|_| self.resource_type == GROUP);
+        if self.resource_type != GROUP {
+            return Vec::new();
+        }
+        let id = self.physical_id.as_deref();
         let members = id.and_then(|id| members(&self.logical_id, id, &self.properties)).unwrap_or_default();
         if members.is_empty() {
             return Vec::new();

@@ -14,7 +14,9 @@ impl StateDoc {
         let Some(text) = self.resources.get(&row.logical_id) else { return row.to_record() };
         let mut record = value_of(text);
         // The resources that its references name may not be saved with it.
-        if let Some(members) = record.as_object_mut().filter(|_| unresolved::may_be_in(text)) {
+        if unresolved::may_be_in(text)
+            && let Some(members) = record.as_object_mut()
+        {
             members.insert("properties".into(), json!(row.properties));
             members.insert("dependencies".into(), json!(row.dependencies));
         }

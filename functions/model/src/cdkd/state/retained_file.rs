@@ -103,9 +103,12 @@ impl Row {
         let is_in_aws = !is_custom_resource(name)
             && !self.is_nested_stack()
             && ebb_catalog::find(name).method != ebb_catalog::Method::RecordOnly;
+        if !is_in_aws || self.remnant.is_some() {
+            return false;
+        }
         // The file is written from the run record, which has IDs in their display-safe form.
         let is_plain = |id: &&str| text::display(id) == *id;
-        let Some(id) = self.address().ok().filter(is_plain).filter(|_| is_in_aws && self.remnant.is_none()) else { return false };
+        let Some(id) = self.address().ok().filter(is_plain) else { return false };
         match ADOPTED_BY_NAME.iter().find(|(adopted, _)| *adopted == name) {
             Some((_, property)) => {
                 self.provisioned_by == ProvisionedBy::Sdk

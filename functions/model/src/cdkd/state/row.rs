@@ -89,7 +89,7 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
     }
     // Nothing in these makes a resource invalid, and they take the most time to read.
     let is_optional = |field: &str| field == "observedProperties" || field == "attributes";
-    from_fields(logical_id, |field| row.get(field).filter(|_| !is_optional(field))).map(drop)
+    from_fields(logical_id, |field| if is_optional(field) { None } else { row.get(field) }).map(drop)
 }
 
 /// Reads a resource. If an old version has a field twice, the last value counts, as in cdkd.
@@ -146,7 +146,10 @@ impl Row {
     pub fn alone(bytes: &[u8], logical_id: &str) -> Option<Row> {
         let object = format!("{{{}}}", std::str::from_utf8(bytes).ok()?);
         let members = Members::parse(&object).ok()?;
-        read(logical_id, members.get(logical_id).filter(|_| members.entries.len() == 1 && members.duplicate.is_none())?).ok()
+        if members.entries.len() != 1 || members.duplicate.is_some() {
+            return None;
+        }
+        read(logical_id, members.get(logical_id)?).ok()
     }
 
     /// Its type for run records and tasks: display-safe, at most 256 bytes.

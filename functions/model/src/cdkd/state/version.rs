@@ -62,7 +62,10 @@ impl Schemas {
 
     /// Why Ebb does not delete what has this schema, and what a person can do. `whose` is, for example, "its state".
     pub fn why_not(self, whose: &str, schema: Option<NewerSchema>) -> Option<String> {
-        let version = schema.filter(|_| self.check(schema).is_err())?.version;
+        if self.check(schema).is_ok() {
+            return None;
+        }
+        let version = schema?.version;
         Some(format!(
             "{whose} has the schema version {version}, and Ebb knows those up to {NEWEST_VERSION}. {}",
             ways_out(version)

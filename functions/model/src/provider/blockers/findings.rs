@@ -85,7 +85,7 @@ impl Findings {
         let finding = |blocker: &Blocker| Finding {
             name: text::brief(&blocker.name, LONGEST_NAME),
             action: action(blocker.class, permits),
-            identity: blocker.identity.as_ref().filter(|_| blocker.class != Class::Lasting).map(shown),
+            identity: if blocker.class == Class::Lasting { None } else { blocker.identity.as_ref().map(shown) },
         };
         let mut listed: Vec<Finding> = blockers.iter().map(finding).filter(|found| found.action != Action::Nothing).collect();
         listed.sort_by_key(Finding::rank);

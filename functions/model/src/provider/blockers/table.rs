@@ -97,9 +97,11 @@ pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Mi
     if !removed.is_empty() {
         return Step::Remove(removed);
     }
+    if actions.contains(&Action::Warn) {
+        return Step::Proceed;
+    }
     let seconds = |action: &Action| if let Action::Wait { seconds } = action { Some(*seconds) } else { None };
-    let longest = actions.iter().filter_map(seconds).max();
-    let Some(longest) = longest.filter(|_| !actions.contains(&Action::Warn)) else { return Step::Proceed };
+    let Some(longest) = actions.iter().filter_map(seconds).max() else { return Step::Proceed };
     let awaited = names(blockers.iter().filter(|blocker| matches!(blocker.class, Class::Released(_))));
     let usual = words::duration(longest * 1000);
     let waited = now.saturating_sub(started_at);

@@ -145,7 +145,7 @@ fn named(names: &[&str], part: &str) -> Option<u8> {
 
 /// `parse` alone takes a sign, too.
 fn number<T: std::str::FromStr>(digits: &str) -> Option<T> {
-    digits.parse().ok().filter(|_| digits.bytes().all(|byte| byte.is_ascii_digit()))
+    if digits.bytes().all(|byte| byte.is_ascii_digit()) { digits.parse().ok() } else { None }
 }
 
 #[cfg(test)]

@@ -20,9 +20,11 @@ fn bench(resource_type: &str, id: &str) -> Bench {
 #[tokio::test]
 async fn every_form_of_an_id_leads_to_one_delete_call() {
     for (resource_type, id, path) in TABLE {
-        let composite = [format!("api1|{id}"), format!("{id}|api1")];
-        let composite = composite.iter().filter(|_| resource_type != "AWS::ApiGatewayV2::Api").map(String::as_str);
-        for id in std::iter::once(id).chain(composite) {
+        let mut ids = vec![id.to_owned()];
+        if resource_type != "AWS::ApiGatewayV2::Api" {
+            ids.extend([format!("api1|{id}"), format!("{id}|api1")]);
+        }
+        for id in ids.iter().map(String::as_str) {
             let script = Script::new().on(&["DELETE ", path], 204, "");
             assert_eq!(bench(resource_type, id).delete(&script).await, Ok(Progress::DELETED), "{resource_type} {id}");
             script.assert_done();

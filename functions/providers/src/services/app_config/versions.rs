@@ -30,7 +30,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
 pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let (application, profile) = (required(r, "ApplicationId")?, required(r, "ConfigurationProfileId")?);
     let number = unmasked_id(r)?.rsplit('|').next().and_then(|number| number.parse::<i32>().ok());
-    let number = number.filter(|_| fits_path(application) && fits_path(profile));
+    let number = if fits_path(application) && fits_path(profile) { number } else { None };
     let number = number.ok_or_else(|| ProviderError::malformed_id("a version's number, alone or after its profile's ID"))?;
     let list = cx.aws.appconfig().list_hosted_configuration_versions().application_id(application);
     let versions = list.configuration_profile_id(profile).into_paginator().items().send().try_collect().await;

@@ -53,7 +53,10 @@ fn by_hand(code: &str, message: String) -> ProviderError {
 
 /// The result of a delete that has succeeded. The report says what the change leaves.
 pub(super) fn deleted(state: &RequestState, cx: &Cx<'_>) -> Progress {
-    cx.known.change.filter(|_| state.change.is_some()).map_or(Progress::DELETED, |change| Progress::deleted_with(change.note))
+    match cx.known.change {
+        Some(change) if state.change.is_some() => Progress::deleted_with(change.note),
+        _ => Progress::DELETED,
+    }
 }
 
 #[cfg(test)]

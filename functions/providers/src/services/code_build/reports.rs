@@ -15,13 +15,19 @@ fn arn<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<Option<&'r str>> {
 }
 
 pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
-    let Some(arn) = arn(r, cx)?.filter(|_| may_empty(r, cx)) else { return Ok(None) };
+    let Some(arn) = arn(r, cx)? else { return Ok(None) };
+    if !may_empty(r, cx) {
+        return Ok(None);
+    }
     cx.fence.check().await?;
     contents::forced(cx.aws.codebuild().delete_report_group().arn(arn).delete_reports(true).send().await, cx)
 }
 
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(arn) = arn(r, cx)?.filter(|_| !may_empty(r, cx)) else { return Ok(Vec::new()) };
+    let Some(arn) = arn(r, cx)? else { return Ok(Vec::new()) };
+    if may_empty(r, cx) {
+        return Ok(Vec::new());
+    }
     let found = cx.aws.codebuild().list_reports_for_report_group().report_group_arn(arn).send().await?;
     Ok(Vec::from_iter(found.reports().first().map(|_| FoundBlocker::data("reports").explained(NOT_EMPTY))))
 }

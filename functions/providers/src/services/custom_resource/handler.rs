@@ -110,6 +110,9 @@ fn answers_within(function: &FunctionConfiguration) -> Option<Millis> {
     let may_hand_over = function.environment().is_some_and(|environment| {
         environment.error().is_some() || environment.variables().is_some_and(|all| all.contains_key("WAITER_STATE_MACHINE_ARN"))
     });
-    let seconds = function.timeout().filter(|_| !may_hand_over)?;
+    if may_hand_over {
+        return None;
+    }
+    let seconds = function.timeout()?;
     Some(1000 * Millis::try_from(seconds).ok()?)
 }

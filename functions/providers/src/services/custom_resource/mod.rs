@@ -149,7 +149,7 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
     let sent = handler.send_request(cx, body).await;
     let state = HandlerState { delivery: state.delivery, delivered: Some(mark.at), until: None, waiting: None, ..state };
     let until = matches!(sent, Sent::Returned(Payload::Other)).then(|| cx.clock.now() + wait(r, cx, SHORT_POLL));
-    let answers_within = answers_within.filter(|_| matches!(sent, Sent::Unknown));
+    let answers_within = if matches!(sent, Sent::Unknown) { answers_within } else { None };
     match sent {
         Sent::Returned(Payload::Answered(answer)) => match response::put_answer(cx.bucket, key, &etag, &mark, answer).await {
             Some(answer) => conclude(r, cx, state, answer),
@@ -226,7 +226,9 @@ fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswe
             let reason = text::display(&reason);
             tracing::warn!(stack = %r.stack, run = %cx.run.run_id, resource = %r.logical_id, reason, "the handler reported FAILED");
             let delivery = state.delivery + 1;
-            if let Some(cause) = passing.filter(|_| delivery < DELIVERIES) {
+            if delivery < DELIVERIES
+                && let Some(cause) = passing
+            {
                 let state = HandlerState { delivery, ..HandlerState::default() };
                 let wait = cause.wait(delivery);
                 let asked =

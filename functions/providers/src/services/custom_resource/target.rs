@@ -27,7 +27,10 @@ pub(super) async fn is_gone(r: &Resource, cx: &Cx<'_>) -> bool {
 /// CDK's handler empties only a bucket with its tag, and fails for one without any tags. CloudFormation tags every bucket, but cdkd
 /// cannot.
 pub(super) async fn has_nothing_to_empty(r: &Resource, cx: &Cx<'_>) -> bool {
-    let name = r.address("BucketName").ok().flatten().filter(|_| r.resource_type == "Custom::S3AutoDeleteObjects");
+    if r.resource_type != "Custom::S3AutoDeleteObjects" {
+        return false;
+    }
+    let name = r.address("BucketName").ok().flatten();
     let Some(name) = name.filter(|name| fits_path(name)) else { return false };
     matches!(cx.aws.s3().get_bucket_tagging().bucket(name).send().await.ignore(&["NoSuchTagSet"]), Ok(None))
 }

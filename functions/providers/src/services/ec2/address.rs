@@ -36,7 +36,7 @@ pub(crate) async fn eip(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         _ => {
             let Some(found) = find(cx, recorded).await? else { return Ok(Progress::AlreadyGone) };
             let on_instance = instance.is_some() && found.instance_id() == instance;
-            if let Some(association) = found.association_id().filter(|_| on_instance) {
+            if on_instance && let Some(association) = found.association_id() {
                 cx.fence.check().await?;
                 let disassociate = cx.aws.ec2().disassociate_address().association_id(association);
                 disassociate.send().await.ignore(&["InvalidAssociationID.NotFound"])?;

@@ -16,7 +16,10 @@ pub(crate) async fn connections<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
         let state = connection.vpc_endpoint_state().map(|state| state.as_str());
         let holds =
             connection.service_id() == Some(service) && (is_same(state, "available") || is_same(state, "pendingAcceptance"));
-        let Some(endpoint) = connection.vpc_endpoint_id.filter(|_| holds) else { continue };
+        if !holds {
+            continue;
+        }
+        let Some(endpoint) = connection.vpc_endpoint_id else { continue };
         let owner = connection.vpc_endpoint_owner.unwrap_or_default();
         let blocker =
             FoundBlocker::new(unrecorded::added(cx).await?, format!("the connection of {endpoint} in the account {owner}"));

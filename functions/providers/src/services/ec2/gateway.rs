@@ -90,7 +90,9 @@ fn address(r: &Resource) -> Result<(Option<&str>, Option<&str>, &str)> {
 pub(crate) async fn attachment(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (internet, vpn, vpc) = address(r)?;
     let mut found = false;
-    if let Some(gateway) = internet.filter(|_| !cx.is_requested()) {
+    if !cx.is_requested()
+        && let Some(gateway) = internet
+    {
         cx.fence.check().await?;
         let detached = cx.aws.ec2().detach_internet_gateway().internet_gateway_id(gateway).vpc_id(vpc).send().await;
         found |= match detached.map_err(CallError::from) {

@@ -68,9 +68,12 @@ impl Direction {
 
     /// The class of the `rules` with which `other` names the group `id`.
     async fn class(&self, id: &str, other: &SecurityGroup, rules: &[&IpPermission], r: &Resource, cx: &Cx<'_>) -> Result<Class> {
-        let mut all = Fit::Yes;
         let with_its_group = is_deleted_in_time(other, id, r, cx).await?;
-        for rule in rules.iter().filter(|_| with_its_group != Fit::Yes) {
+        if with_its_group == Fit::Yes {
+            return Ok(Fit::Yes.class());
+        }
+        let mut all = Fit::Yes;
+        for rule in rules {
             let is_rule = |recorded: &Recorded| recorded.resource_type == self.rule_type;
             let alone = deletes_one(is_rule, |properties| self.fit(properties, id, other, rule), cx).await?;
             let is_elsewhere = pair(rule, id).is_some_and(|pair| crosses_vpcs(pair, other, r));

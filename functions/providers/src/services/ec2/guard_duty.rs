@@ -12,7 +12,10 @@ const MADE_FOR_THE_VPC: Class = Class::MadeForIt(Needs::Nothing);
 
 /// The blocker in a VPC that this run deletes. `None` if the endpoint is not GuardDuty's.
 pub(super) fn endpoint<'a>(found: &VpcEndpoint, cx: &'a Cx<'a>) -> Option<FoundBlocker<'a>> {
-    let id = found.vpc_endpoint_id().filter(|_| is_its_endpoint(found))?.to_owned();
+    if !is_its_endpoint(found) {
+        return None;
+    }
+    let id = found.vpc_endpoint_id()?.to_owned();
     let name = format!("GuardDuty's endpoint {id}");
     if super::endpoint::state(found) == "deleting" {
         return Some(FoundBlocker::new(ENDING, name));
@@ -33,7 +36,10 @@ pub(super) fn staying<'a>(id: &str, vpc: &str) -> FoundBlocker<'a> {
 
 /// `None` if the group is not GuardDuty's.
 pub(super) fn group<'a>(found: &SecurityGroup, vpc: &str, cx: &'a Cx<'a>) -> Option<FoundBlocker<'a>> {
-    let id = found.group_id().filter(|_| is_its_group(found, vpc))?.to_owned();
+    if !is_its_group(found, vpc) {
+        return None;
+    }
+    let id = found.group_id()?.to_owned();
     let blocker = FoundBlocker::new(MADE_FOR_THE_VPC, format!("GuardDuty's security group {id}"));
     Some(blocker.resource("AWS::EC2::SecurityGroup", &id).tagged(pairs(found.tags())).removed_by(async move {
         let answer = cx.aws.ec2().delete_security_group().group_id(id).send().await;

@@ -73,8 +73,8 @@ fn permission(r: &Resource, peer: &str, segments: &Segments<'_>) -> Result<IpPer
         Some(Value::String(port)) if !is_masked(port) => port.parse().ok(),
         _ => recorded,
     };
-    let ports = |property, recorded| ports(property, recorded).filter(|_| protocol != "-1");
-    let (from, to) = (ports("FromPort", segments.from), ports("ToPort", segments.to));
+    let (from, to) =
+        if protocol == "-1" { (None, None) } else { (ports("FromPort", segments.from), ports("ToPort", segments.to)) };
 
     let of_peer = |name: &str| r.address(&format!("{peer}{name}"));
     let cidr = r.address("CidrIp")?.map(|cidr| IpRange::builder().cidr_ip(cidr).build());

@@ -51,7 +51,10 @@ pub(super) async fn find<'a>(cluster: Cluster<'_>, cx: &'a Cx<'a>) -> Result<Bal
         let described = classic.describe_tags().set_load_balancer_names(Some(names.to_vec())).send().await?;
         for one in described.tag_descriptions() {
             let tags: Tags = one.tags().iter().map(|tag| (tag.key().into(), tag.value().unwrap_or_default().into())).collect();
-            let Some(name) = one.load_balancer_name().filter(|_| cluster.has_made(&tags)) else { continue };
+            if !cluster.has_made(&tags) {
+                continue;
+            }
+            let Some(name) = one.load_balancer_name() else { continue };
             let delete = classic.delete_load_balancer().load_balancer_name(name);
             found.add(
                 owner(CLASSIC, name, &tags, cx).await?,

@@ -38,7 +38,10 @@ pub(super) async fn blockers<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a
         let (tags, name) = (ec2_tags(group.tags()), group.group_name().unwrap_or_default());
         // The group of a Classic Load Balancer has only the cluster's tag, as the groups of nodes have.
         let is_made = cluster.has_made(&tags) || cluster.owns(&tags) && name.starts_with("k8s-elb-");
-        let Some(id) = group.group_id().filter(|_| is_made) else { continue };
+        if !is_made {
+            continue;
+        }
+        let Some(id) = group.group_id() else { continue };
         let name = format!("the security group {name}");
         let Some(blocker) = found(owner(SECURITY_GROUP, id, &tags, cx).await?, name) else { continue };
         let admitting = groups.iter().filter(|other| admits(other, id)).filter_map(|other| other.group_id.clone());
@@ -59,7 +62,10 @@ async fn remove(group: String, admitting: Vec<String>, cx: &Cx<'_>) -> Result<()
         for rule in list.into_paginator().items().send().try_collect().await? {
             let names_it = rule.referenced_group_info().and_then(|named| named.group_id()) == Some(group.as_str());
             let is_meant = names_it && rule.group_id() == Some(of.as_str()) && rule.is_egress() != Some(true);
-            let Some(id) = rule.security_group_rule_id().filter(|_| is_meant) else { continue };
+            if !is_meant {
+                continue;
+            }
+            let Some(id) = rule.security_group_rule_id() else { continue };
             cx.fence.check().await?;
             let revoke = ec2.revoke_security_group_ingress().group_id(&of).security_group_rule_ids(id);
             revoke.send().await.ignore(&["InvalidGroup.NotFound", "InvalidSecurityGroupRuleId.NotFound"])?;

@@ -21,8 +21,10 @@ pub(crate) async fn clusters_in_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
     let read = async { Ok(cx.aws.elasticache().describe_cache_clusters().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
     for cluster in SharedReads::from_context(cx).once("the cache clusters".into(), read).await?.iter() {
-        let is_in_group = is_same(cluster.cache_subnet_group_name(), &r.physical_id);
-        let Some(id) = cluster.cache_cluster_id().filter(|_| is_in_group) else { continue };
+        if !is_same(cluster.cache_subnet_group_name(), &r.physical_id) {
+            continue;
+        }
+        let Some(id) = cluster.cache_cluster_id() else { continue };
         // The delete of a cluster begins with its final snapshot.
         let is_ending = matches!(cluster.cache_cluster_status(), Some("deleting" | "deleted" | "snapshotting"));
         let class = async {

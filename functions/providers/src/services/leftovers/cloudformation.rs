@@ -70,7 +70,7 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let own = resources.iter().find(is_it).or_else(|| resources.iter().find(has_id));
     let status = own.and_then(|own| own.resource_status());
     let has_let_go = own.is_some_and(has_let_go);
-    let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));
+    let stack = if has_let_go { None } else { resources.first().map(|any| any.stack_name().unwrap_or("without a name")) };
     let retained = own.filter(|own| status == Some(&ResourceStatus::DeleteSkipped) && is_same_resource(r, own));
     Ok(Standing {
         of_same_stack: fingerprints(&resources),

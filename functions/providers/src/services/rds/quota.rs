@@ -6,7 +6,10 @@ use crate::prelude::*;
 /// The quota, if it has no room for all final snapshots of the run that count against it. Only the check knows their number.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let needed = i64::try_from(cx.snapshots).unwrap_or(i64::MAX);
-    let Some(name) = cx.known.snapshot_quota.filter(|_| r.snapshot && needed > 0) else { return Ok(Vec::new()) };
+    if !r.snapshot || needed <= 0 {
+        return Ok(Vec::new());
+    }
+    let Some(name) = cx.known.snapshot_quota else { return Ok(Vec::new()) };
     let unknown =
         |why: &str| Ok(vec![FoundBlocker::new(Class::Uncertain, format!("the quota {name}, which Ebb could not read ({why})"))]);
     let answer = match cx.aws.rds().describe_account_attributes().send().await.map_err(ProviderError::from) {

@@ -25,7 +25,10 @@ async fn clusters_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.rds().describe_db_clusters().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
     for cluster in SharedReads::from_context(cx).once("the database clusters".into(), read).await?.iter() {
-        let Some(id) = cluster.db_cluster_identifier().filter(|_| is_same(cluster.db_subnet_group(), group)) else { continue };
+        if !is_same(cluster.db_subnet_group(), group) {
+            continue;
+        }
+        let Some(id) = cluster.db_cluster_identifier() else { continue };
         found.push(holder(format!("{id} (cluster)"), class(Some(id), None, cluster.status(), cx), cx).await?);
     }
     Ok(found)
@@ -36,7 +39,10 @@ async fn instances_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     for instance in SharedReads::from_context(cx).once("the database instances".into(), read).await?.iter() {
         let is_in_group = instance.db_subnet_group().is_some_and(|its| is_same(its.db_subnet_group_name(), group));
-        let Some(id) = instance.db_instance_identifier().filter(|_| is_in_group) else { continue };
+        if !is_in_group {
+            continue;
+        }
+        let Some(id) = instance.db_instance_identifier() else { continue };
         let class = class(instance.db_cluster_identifier(), Some(id), instance.db_instance_status(), cx);
         found.push(holder(format!("{id} (instance)"), class, cx).await?);
     }

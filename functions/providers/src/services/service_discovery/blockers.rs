@@ -62,9 +62,11 @@ async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Op
     let is_foreign = service.created_by_account().is_some_and(|account| account != cx.run.account)
         || instances.iter().any(|instance| ecs_service(instance).is_some());
     let class = if is_foreign { Class::Foreign } else { unrecorded::added(cx).await? };
-    let tags = match service.arn().filter(|_| !is_foreign) {
-        Some(arn) => cx.aws.servicediscovery().list_tags_for_resource().resource_arn(arn).send().await?.tags.unwrap_or_default(),
-        None => Vec::new(),
+    let tags = match service.arn() {
+        Some(arn) if !is_foreign => {
+            cx.aws.servicediscovery().list_tags_for_resource().resource_arn(arn).send().await?.tags.unwrap_or_default()
+        }
+        _ => Vec::new(),
     };
     let blocker =
         FoundBlocker::new(class, name).resource(SERVICE, id).tagged(tags.into_iter().map(|tag| (tag.key, tag.value)).collect());

@@ -187,7 +187,7 @@ impl Examination<'_> {
             }
         };
         self.found.fates.insert(self.all[at].stack.clone(), going.fates.clone());
-        if let Some(why) = why_idle(going.prospect(), &self.trees[at]).filter(|_| !asks) {
+        if !asks && let Some(why) = why_idle(going.prospect(), &self.trees[at]) {
             self.found.excluded.push(why);
             return false;
         }

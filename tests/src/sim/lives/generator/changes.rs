@@ -70,10 +70,13 @@ impl Generator {
     fn credential(&mut self, new: fn(&str) -> Part, kind: &str, template: &mut Vec<Part>) -> Part {
         let own = new(&self.name(kind));
         let other = self.any(|id| id.is(&own.id().resource_type) && self.oracle.record_of(id).is_some() && !self.is_ending(id));
-        other.filter(|_| self.rng.chance(400)).unwrap_or_else(|| {
-            template.push(own.policy(self.rng.pick::<&str>(&["Retain", "Delete"])));
-            own
-        })
+        if let Some(other) = other
+            && self.rng.chance(400)
+        {
+            return other;
+        }
+        template.push(own.policy(self.rng.pick::<&str>(&["Retain", "Delete"])));
+        own
     }
 
     /// The table, the bucket and the function have the same names in each life, so a life adopts what the last one has left.
@@ -306,7 +309,9 @@ impl Generator {
     /// A table or a snapshot: for a later bucket with the same name, nothing could tell Ebb that it is another one.
     fn delete_by_hand(&mut self) {
         let snapshot = self.story.things().into_iter().find_map(|(id, thing)| thing.copy_of.map(|_| id));
-        if let Some(snapshot) = snapshot.filter(|_| self.rng.chance(500)) {
+        if let Some(snapshot) = snapshot
+            && self.rng.chance(500)
+        {
             self.story.delete_id_by_hand(&snapshot);
             return self.oracle.deleted_by_hand(&snapshot);
         }

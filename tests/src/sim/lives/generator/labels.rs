@@ -148,7 +148,10 @@ impl Generator {
 
     /// Why the label does not cover this delete.
     fn excess(&self, id: &Id, label: &str) -> Option<&'static str> {
-        let part = self.rows.get(id).filter(|_| !id.is(LOG_GROUP))?;
+        if id.is(LOG_GROUP) {
+            return None;
+        }
+        let part = self.rows.get(id)?;
         let name = short_name(part);
         let names_its_losses = label.starts_with("To delete") && label.contains(" for good");
         let covers_retained =

@@ -27,7 +27,8 @@ pub(super) fn marks_of(id: &Id) -> [String; 3] {
 impl Generator {
     pub(super) fn tear_down_at_random(&mut self, stack: &str, life: &Life) {
         let options = json!({"deleteData": true, "deleteRetained": self.rng.chance(250), "deleteLogs": self.rng.chance(300)});
-        let named = self.data_of(life).filter(|_| self.rng.chance(100));
+        let data = self.data_of(life);
+        let named = if data.is_some() && self.rng.chance(100) { data } else { None };
         self.tear_down_retaining(stack, options, named.as_ref());
     }
 
@@ -37,7 +38,9 @@ impl Generator {
             self.oracle.chosen(part);
         }
         self.tear_down(stack, options);
-        if let Some(part) = named.filter(|_| !self.story.has_state(stack)) {
+        if let Some(part) = named
+            && !self.story.has_state(stack)
+        {
             self.oracle.known.entry(part.id()).and_modify(|known| known.is_spared = true);
         }
     }

@@ -57,7 +57,10 @@ impl Generator {
 
     /// Someone may ask during the next execution.
     pub(super) fn maybe_save_meanwhile(&mut self, start: &str) -> Option<Wanted> {
-        let wanted = self.wanted(start).filter(|_| !self.is_over && self.rng.chance(200))?;
+        let wanted = self.wanted(start)?;
+        if self.is_over || !self.rng.chance(200) {
+            return None;
+        }
         let after = self.rng.millis(0, *self.rng.pick(&[1_000, 4_000, 15_000]));
         if !wanted.is_deployed && self.rng.chance(300) {
             self.story.dismiss_after(after, &wanted.stack, &wanted.part);
@@ -117,7 +120,8 @@ impl Generator {
     pub(super) fn note_answer(&mut self, wanted: &Wanted, is_saved: bool, when: &'static str) {
         self.story.sim.count(if is_saved { when } else { "not saved in time" });
         if is_saved {
-            self.oracle.saved(&wanted.part.id(), wanted.part.key().filter(|_| wanted.is_deployed));
+            let key = if wanted.is_deployed { wanted.part.key() } else { None };
+            self.oracle.saved(&wanted.part.id(), key);
         }
     }
 }

@@ -39,7 +39,7 @@ pub fn with_run(old: &[u8], key: &StackKey, run: &RunEvents) -> Result<NewIndex,
     runs.retain(|(id, _)| *id != run.run_id);
     runs.insert(0, (run.run_id.clone(), entry(run).map_err(|error| error.to_string())?));
     runs.truncate(MOST_RUNS);
-    let oldest_if_full = runs.iter().map(|(id, _)| id).min().cloned().filter(|_| runs.len() == MOST_RUNS);
+    let oldest_if_full = if runs.len() == MOST_RUNS { runs.iter().map(|(id, _)| id).min().cloned() } else { None };
     let file = Index {
         index_version: INDEX_VERSION,
         stack_name: &key.stack,

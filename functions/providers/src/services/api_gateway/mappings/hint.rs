@@ -78,8 +78,9 @@ pub(super) async fn known_to_sweep(
     api_gateway: &Domains,
     cx: &Cx<'_>,
 ) -> Result<Arc<Hint>> {
-    let Some(sweep_id) = cx.run.sweep_id().filter(|_| SharedReads::are_offered(cx) && !wanted.is_empty()) else {
-        return Ok(Arc::new(Hint::empty()));
+    let sweep_id = match cx.run.sweep_id() {
+        Some(sweep_id) if SharedReads::are_offered(cx) && !wanted.is_empty() => sweep_id,
+        _ => return Ok(Arc::new(Hint::empty())),
     };
     let key = format!("{}mappings-{}.json", sweep_hints(&cx.run.prefix, sweep_id), cx.run.region);
     let file = HintFile { key, wanted, may_wait: !bookmark.is_stalled, api_gateway, cx };
