@@ -30,9 +30,10 @@ fn a_sweep_of_two_hundred_stacks_deletes_consumers_first() {
     assert_no_violation(&outcome);
     assert!(outcome.notes.checks.get("order").is_some_and(|count| *count > 200), "{:?}", outcome.notes.checks);
     let ends = &outcome.notes.run_results;
-    let of = |name: &str| ends.get(name).copied().unwrap_or_default();
-    assert!(of("Deleted") > 80 && of("LockHeld") > 0 && of("Partial") > 0, "{ends:?}");
-    let begun = ends.values().sum::<u64>() - of("DryRun") - outcome.notes.done.get("stacks of rings deleted").unwrap_or(&0);
+    let ended_with = |name: &str| ends.get(name).copied().unwrap_or_default();
+    assert!(ended_with("Deleted") > 80 && ended_with("LockHeld") > 0 && ended_with("Partial") > 0, "{ends:?}");
+    let begun =
+        ends.values().sum::<u64>() - ended_with("DryRun") - outcome.notes.done.get("stacks of rings deleted").unwrap_or(&0);
     assert!(begun < 200, "some stacks must stay, because their consumers stay: {ends:?}");
     let done = |what: &str| outcome.notes.done.get(what).copied().unwrap_or_default();
     assert_eq!(done("sweeps"), 1);

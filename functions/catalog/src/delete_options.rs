@@ -52,7 +52,7 @@ pub(crate) const ALL: &[(&str, &str, PropertyEffect)] = &[
 
 /// The properties of a type with their effects.
 pub fn for_type(name: &str) -> impl Iterator<Item = (&'static str, PropertyEffect)> {
-    ALL.iter().filter(move |(of, ..)| *of == name).map(|&(_, property, effect)| (property, effect))
+    ALL.iter().filter(move |(resource_type, ..)| *resource_type == name).map(|&(_, property, effect)| (property, effect))
 }
 
 /// Whether a property of the type can make Ebb refuse its delete.

@@ -85,7 +85,8 @@ pub fn needed_by(name: &str) -> Option<&'static str> {
     }
     let actions = handler_actions(name)?;
     let (service, kind) = name.strip_prefix("AWS::")?.split_once("::")?;
-    let own = |action: &'static str| action.split_once(':').filter(|(of, _)| plain(of) == plain(service)).map(|(_, call)| call);
+    let own =
+        |action: &'static str| action.split_once(':').filter(|(prefix, _)| plain(prefix) == plain(service)).map(|(_, call)| call);
     let has_plain_delete = actions
         .iter()
         .any(|&action| !is_extended(action) && own(action).is_some_and(|call| call.strip_prefix("Delete") == Some(kind)));

@@ -24,15 +24,15 @@ pub struct Helper {
 /// `None` for every other type.
 pub fn find(name: &str) -> Option<Helper> {
     let plain = Helper { target: None, attribute: None, has_files: false };
-    let of = |resource_type, property| Helper { target: Some(HelperTarget { resource_type, property }), ..plain };
+    let with_target = |resource_type, property| Helper { target: Some(HelperTarget { resource_type, property }), ..plain };
     Some(match name.strip_prefix("Custom::")? {
-        "CDKBucketDeployment" => Helper { has_files: true, ..of("AWS::S3::Bucket", "DestinationBucketName") },
-        "ECRAutoDeleteImages" => of("AWS::ECR::Repository", "RepositoryName"),
+        "CDKBucketDeployment" => Helper { has_files: true, ..with_target("AWS::S3::Bucket", "DestinationBucketName") },
+        "ECRAutoDeleteImages" => with_target("AWS::ECR::Repository", "RepositoryName"),
         // It exists for log groups that the template does not have.
         "LogRetention" => plain,
-        "S3AutoDeleteObjects" | "S3BucketNotifications" => of("AWS::S3::Bucket", "BucketName"),
+        "S3AutoDeleteObjects" | "S3BucketNotifications" => with_target("AWS::S3::Bucket", "BucketName"),
         "VpcRestrictDefaultSG" => {
-            Helper { attribute: Some("DefaultSecurityGroup"), ..of("AWS::EC2::VPC", "DefaultSecurityGroupId") }
+            Helper { attribute: Some("DefaultSecurityGroup"), ..with_target("AWS::EC2::VPC", "DefaultSecurityGroupId") }
         }
         _ => return None,
     })

@@ -51,7 +51,7 @@ pub fn deleted_with(name: &str) -> Option<&'static str> {
 
 /// The property that names what a resource of this type configures. Without one, it configures what it names in its own service.
 pub fn configures(name: &str) -> Option<&'static str> {
-    CONFIGURES.iter().find(|(of, _)| *of == name).map(|&(_, property)| property)
+    CONFIGURES.iter().find(|(resource_type, _)| *resource_type == name).map(|&(_, property)| property)
 }
 
 /// For a policy, a permission or another value inside a resource: the properties that name that resource.

@@ -131,10 +131,10 @@ mod tests {
 
     #[test]
     fn a_setting_names_what_it_belongs_to_and_its_value() {
-        let of = |name| setting(name).map(|setting| (setting.of, setting.value));
-        assert_eq!(of("AWS::S3::BucketPolicy"), Some((vec!["Bucket"], vec!["PolicyDocument"])));
-        assert_eq!(of("AWS::Kinesis::ResourcePolicy"), Some((vec!["ResourceArn"], vec!["ResourcePolicy"])));
-        assert_eq!(of("AWS::IAM::ManagedPolicy"), None);
+        let setting_parts = |name| setting(name).map(|setting| (setting.of, setting.value));
+        assert_eq!(setting_parts("AWS::S3::BucketPolicy"), Some((vec!["Bucket"], vec!["PolicyDocument"])));
+        assert_eq!(setting_parts("AWS::Kinesis::ResourcePolicy"), Some((vec!["ResourceArn"], vec!["ResourcePolicy"])));
+        assert_eq!(setting_parts("AWS::IAM::ManagedPolicy"), None);
         // An id that AWS generates is never used again.
         assert_eq!(
             ["AWS::Athena::WorkGroup", "AWS::VpcLattice::Service"].map(|name| find(name).unwrap().created),

@@ -13,9 +13,9 @@ pub(crate) fn same_region(id: &str, cx: &Cx<'_>) -> Result<()> {
     Arn::parse(id).filter(|arn| !arn.region.is_empty()).map_or(Ok(()), |arn| check_region(arn.region, cx.aws.region()))
 }
 
-pub(crate) fn check_region(of_arn: &str, region: &str) -> Result<()> {
-    let message = || format!("the recorded ARN is in {of_arn}, but the resource is recorded in {region}: no delete issued");
-    if of_arn == region { Ok(()) } else { Err(ProviderError::refuse(Code::WrongRegion, message())) }
+pub(crate) fn check_region(arn_region: &str, region: &str) -> Result<()> {
+    let message = || format!("the recorded ARN is in {arn_region}, but the resource is recorded in {region}: no delete issued");
+    if arn_region == region { Ok(()) } else { Err(ProviderError::refuse(Code::WrongRegion, message())) }
 }
 
 /// Refuses an ARN, or a queue's URL, of another account. The ARN of a subscription names the account of its topic, and the id of
@@ -33,7 +33,8 @@ pub(crate) fn same_account(resource: &Resource, account: &str) -> Result<(), Del
     }
 }
 
-/// Refuses a resource whose own ARN or URL, recorded beside its id, is elsewhere. Here its name can only be that of another resource.
+/// Refuses a resource whose own ARN or URL, recorded in addition to its id, is elsewhere. Here its name can only be that of
+/// another resource.
 pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), DeleteError> {
     let refuse =
         |code, place: &str| Err(DeleteError::fatal(code, format!("its recorded ARN or URL is in {place}: no delete issued")));

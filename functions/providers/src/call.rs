@@ -92,7 +92,7 @@ pub struct CallError {
     pub message: String,
     pub status: Option<u16>,
     /// The call was about another resource: a not-found error does not mean that this one is deleted.
-    pub of_another_resource: bool,
+    pub is_about_another_resource: bool,
     /// The fence was closed, so the call was not sent.
     pub fence_closed: bool,
     /// The names of the resource's blockers, for people. Only read when the type's rules say that the error means "in use".
@@ -122,7 +122,7 @@ impl CallError {
 
     /// The same error, about another resource than the one that Ebb deletes.
     pub(crate) fn about_another_resource(self) -> Self {
-        CallError { of_another_resource: true, ..self }
+        CallError { is_about_another_resource: true, ..self }
     }
 }
 

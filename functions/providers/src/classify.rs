@@ -114,7 +114,7 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
     let retry = |wait, budget: Option<u32>| ErrorKind::Retry { after: seconds(wait), give_up: budget.map(seconds) };
     let text = call.message.to_lowercase();
     match known.retries().find(|((error, ..), _)| matches(call, error)) {
-        _ if !call.of_another_resource && is_one_of(known.gone) => ErrorKind::AlreadyGone,
+        _ if !call.is_about_another_resource && is_one_of(known.gone) => ErrorKind::AlreadyGone,
         _ if is_one_of(known.protected) => ErrorKind::Protected,
         _ if is_one_of(known.fatal) => ErrorKind::Fatal,
         Some(((_, wait, budget), true)) => {
@@ -124,7 +124,7 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
         None if call.is(DENIALS) => ErrorKind::Denied,
         None if call.is(FINAL) => ErrorKind::Fatal,
         // Something that a list has named was deleted before the next call. The next list will not name it.
-        None if call.of_another_resource && (is_one_of(known.gone) || is_not_found(&call.code)) => retry(1, Some(60)),
+        None if call.is_about_another_resource && (is_one_of(known.gone) || is_not_found(&call.code)) => retry(1, Some(60)),
         None if is_throttle(call) => retry(4, None),
         None if call.is(CREDENTIALS) => retry(10, Some(120)),
         None if is_fault(call) => retry(3, None),

@@ -96,9 +96,9 @@ pub(crate) fn child<'r>(r: &'r Resource, property: &str, parent: Parent) -> Resu
         return if fits_path(parent) { Ok((parent, id)) } else { Err(malformed()) };
     };
     let first_is_parent = match (recorded, parent) {
-        (Ok(Some(of)), Parent::First | Parent::Unknown) if of == first => true,
-        (Ok(Some(of)), _) if of == last => false,
-        (Ok(Some(of)), _) if of == first => true,
+        (Ok(Some(known_parent)), Parent::First | Parent::Unknown) if known_parent == first => true,
+        (Ok(Some(known_parent)), _) if known_parent == last => false,
+        (Ok(Some(known_parent)), _) if known_parent == first => true,
         (Ok(Some(_)), _) => return Err(malformed()),
         (Err(masked), Parent::Unknown) => return Err(masked.into()),
         (Ok(None), Parent::Unknown) => return Err(ProviderError::missing(property)),

@@ -43,7 +43,7 @@ pub struct ListedPage {
     pub next: Option<String>,
 }
 
-/// What the console asks Step Functions and the lock-keeper for, besides DescribeExecution.
+/// What the console asks Step Functions and the lock-keeper for, in addition to DescribeExecution.
 #[async_trait]
 pub trait Machines: Send + Sync {
     /// The latest `most` executions of a machine, the newest first; only the running ones if `running` is set.

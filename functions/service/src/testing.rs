@@ -239,7 +239,8 @@ impl<'a> Segment<'a> {
     /// Gives all tasks of the wave this outcome, except for the resources in `but`.
     pub(crate) fn all(&mut self, outcome: TaskOutcome, but: &[(&str, TaskOutcome)]) {
         let tasks = self.answer.iter().flat_map(|answer| &answer.tasks);
-        let of = |id: &str| but.iter().find(|(row, _)| id.ends_with(&format!("/{row}"))).map_or(&outcome, |(_, odd)| odd).clone();
-        self.request.results = tasks.map(|task| TaskResult::new(&task.id, task.step, of(&task.id))).collect();
+        let outcome_of =
+            |id: &str| but.iter().find(|(row, _)| id.ends_with(&format!("/{row}"))).map_or(&outcome, |(_, odd)| odd).clone();
+        self.request.results = tasks.map(|task| TaskResult::new(&task.id, task.step, outcome_of(&task.id))).collect();
     }
 }

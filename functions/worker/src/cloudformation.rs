@@ -54,13 +54,13 @@ pub(crate) async fn ask_about_stack(subject: Subject<'_>, question: &StackQuesti
     match provider.cloudformation_tree(&standing.stack_id.unwrap_or_default(), &data, &ctx).await {
         Ok(tree) => {
             claim = tree.claim.unwrap_or(claim);
-            standing.of_same_stack.extend(tree.of_same_stack);
+            standing.stack_fingerprints.extend(tree.stack_fingerprints);
             standing.is_stack_cut_off |= tree.is_stack_cut_off;
         }
         // The first answer can still refuse the run.
         Err(error) => tree_error = Some(error),
     }
-    let is_owned = |one: &String| standing.of_same_stack.contains(one);
+    let is_owned = |one: &String| standing.stack_fingerprints.contains(one);
     let mut resources = Vec::from_iter(going.into_iter().filter(is_owned));
     if !resources.is_empty() || spared.iter().any(is_owned) {
         resources.extend(parts.into_iter().filter(is_owned));

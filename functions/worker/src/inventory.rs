@@ -16,7 +16,7 @@ use ebb_store::{Content, IndexedState, StateIndex, at_once, lock, record, try_at
 use tokio::sync::OnceCell;
 
 /// What the run record says about the resources of the run.
-struct OfRun {
+struct RunResources {
     recorded: Vec<Recorded>,
     left_behind: Vec<Identity>,
     blocked: Vec<Identity>,
@@ -28,7 +28,7 @@ pub(crate) struct StoredInventory<'a> {
     bucket: Arc<dyn Bucket>,
     run: &'a Run,
     guardrails: &'a Guardrails,
-    of_run: OnceCell<OfRun>,
+    run_resources: OnceCell<RunResources>,
     going: OnceCell<Vec<Row>>,
     rows: OnceCell<Vec<Row>>,
     /// The states of all other stacks, each with its prefix.
@@ -41,19 +41,19 @@ impl<'a> StoredInventory<'a> {
             bucket,
             run,
             guardrails,
-            of_run: OnceCell::new(),
+            run_resources: OnceCell::new(),
             going: OnceCell::new(),
             rows: OnceCell::new(),
             others: OnceCell::new(),
         }
     }
 
-    async fn read_run(&self) -> Result<&OfRun, DeleteError> {
-        self.of_run.get_or_try_init(|| self.read_record()).await.map_err(unavailable)
+    async fn read_run(&self) -> Result<&RunResources, DeleteError> {
+        self.run_resources.get_or_try_init(|| self.read_record()).await.map_err(unavailable)
     }
 
     /// The record, and not the states: it still has what is deleted.
-    async fn read_record(&self) -> Result<OfRun> {
+    async fn read_record(&self) -> Result<RunResources> {
         let found = record::read(&*self.bucket, self.run).await?;
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
         let deleted = record.resources.values().filter(|row| row.status == Status::Deleted);
@@ -74,7 +74,7 @@ impl<'a> StoredInventory<'a> {
         };
         let mut all: Vec<Recorded> = record.resources.into_values().map(recorded).collect();
         all.extend(self.going().await?.iter().filter_map(|row| recorded_row(row, Course::GoesWithOther)));
-        Ok(OfRun { recorded: all, left_behind, blocked, stacks: record.stacks.into_keys().collect() })
+        Ok(RunResources { recorded: all, left_behind, blocked, stacks: record.stacks.into_keys().collect() })
     }
 
     async fn read_rows(&self, stacks: &[String]) -> Result<Vec<Row>> {

@@ -28,7 +28,7 @@ pub(crate) async fn read(
     }
     if run.is_of_leftovers() {
         return match LogGroup::row(run, logical_id) {
-            Some(of_deleted_leftover) => Ok(of_deleted_leftover),
+            Some(log_group) => Ok(log_group),
             None => crate::leftover::read(blank, bucket, logical_id, task, run, schemas).await,
         };
     }

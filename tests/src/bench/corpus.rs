@@ -88,7 +88,7 @@ pub fn measure(templates: &[Template], draws: usize) -> Result<Makespan, RunErro
         }
     }
     let per_resource = |n: u64| n as f64 / all.resources as f64;
-    let share = |of: &[f64], least: f64| of.iter().filter(|&&r| r >= least).count() as f64 / of.len().max(1) as f64;
+    let share = |ratios: &[f64], least: f64| ratios.iter().filter(|&&r| r >= least).count() as f64 / ratios.len().max(1) as f64;
     ratios.sort_by(f64::total_cmp);
     behind.sort_unstable();
     floor_behind.sort_unstable();

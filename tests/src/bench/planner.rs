@@ -56,9 +56,10 @@ pub fn measure() -> Result<Planner, RunError> {
         peaks.insert(resources, peak_bytes());
     }
     let whole = |row: &Row| row.graph_ms + row.plan_ms;
-    let of = |resources: usize| rows.iter().filter(move |row| row.resources == resources);
-    let growth = of(1_000).zip(of(10_000)).map(|(small, large)| (whole(large) / whole(small)).log10()).fold(0.0, f64::max);
-    let slowest = of(10_000).map(whole).fold(0.0, f64::max);
+    let with_size = |resources: usize| rows.iter().filter(move |row| row.resources == resources);
+    let growth =
+        with_size(1_000).zip(with_size(10_000)).map(|(small, large)| (whole(large) / whole(small)).log10()).fold(0.0, f64::max);
+    let slowest = with_size(10_000).map(whole).fold(0.0, f64::max);
     Ok(Planner {
         plan_ms_10000: slowest,
         plan_growth_exponent: growth,
@@ -126,25 +127,25 @@ fn vpc(size: usize, _: &mut fastrand::Rng) -> Map<String, Value> {
     let mut rows = Map::new();
     for n in 0..size {
         let (network, part) = (n / 50, n % 50);
-        let of = |part: usize| format!("{}{part}", name(network));
-        let (vpc, subnet) = (of(0), of(1 + part % 4));
+        let part_name = |part: usize| format!("{}{part}", name(network));
+        let (vpc, subnet) = (part_name(0), part_name(1 + part % 4));
         let (resource_type, properties, needs) = match part {
             0 => ("AWS::EC2::VPC", json!({}), vec![]),
             1..=4 => ("AWS::EC2::Subnet", json!({"VpcId": vpc}), vec![vpc]),
             5..=8 => ("AWS::EC2::RouteTable", json!({"VpcId": vpc}), vec![vpc]),
             9..=12 => {
-                let table = of(part - 4);
+                let table = part_name(part - 4);
                 ("AWS::EC2::SubnetRouteTableAssociation", json!({"SubnetId": subnet, "RouteTableId": table}), vec![table, subnet])
             }
-            13..=24 => ("AWS::IAM::Role", json!({"RoleName": of(part)}), vec![]),
-            25..=36 => ("AWS::IAM::Policy", json!({"Roles": [of(part - 12)]}), vec![of(part - 12)]),
+            13..=24 => ("AWS::IAM::Role", json!({"RoleName": part_name(part)}), vec![]),
+            25..=36 => ("AWS::IAM::Policy", json!({"Roles": [part_name(part - 12)]}), vec![part_name(part - 12)]),
             _ => {
-                let role = of(13 + (part - 37) % 12);
+                let role = part_name(13 + (part - 37) % 12);
                 let properties = json!({"Role": format!("arn:aws:iam::1:role/{role}"), "VpcConfig": {"SubnetIds": [subnet]}});
                 ("AWS::Lambda::Function", properties, vec![role])
             }
         };
-        rows.insert(of(part), row(resource_type, &of(part), properties, needs));
+        rows.insert(part_name(part), row(resource_type, &part_name(part), properties, needs));
     }
     rows
 }

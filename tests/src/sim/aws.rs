@@ -280,12 +280,12 @@ impl Aws {
         let most = if slow { 8_500 } else { 250 };
         let (there, back) = (rng.millis(20, most), rng.millis(10, most));
         let (done, answer) = oneshot::channel();
-        let (task_sim, of, actor) = (sim.clone(), id.to_owned(), actor());
+        let (task_sim, task_id, actor) = (sim.clone(), id.to_owned(), actor());
         tokio::spawn(super::world::ACTOR.scope(actor, async move {
             task_sim.sleep(there).await;
-            let result = task_sim.aws.effect(&task_sim, &of, call);
-            task_sim.event(|| format!("{call:?} {of} takes effect: {result:?}"));
-            task_sim.truth.call_ends(&task_sim, &of);
+            let result = task_sim.aws.effect(&task_sim, &task_id, call);
+            task_sim.event(|| format!("{call:?} {task_id} takes effect: {result:?}"));
+            task_sim.truth.call_ends(&task_sim, &task_id);
             let _ = done.send(result);
         }));
         let result = answer.await.unwrap_or(Err(Refused::NoAnswer));

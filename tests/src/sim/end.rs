@@ -82,8 +82,13 @@ async fn repair(sim: &Arc<Sim>) -> Option<()> {
         request["allowNestedChild"] = true.into();
     }
     // For each resource that no run can delete: whether a request may have retained it.
-    let stuck =
-        sim.aws.resources().values().filter(|of| of.row.masked || of.row.broken).map(|of| of.row.retained).collect::<Vec<_>>();
+    let stuck = sim
+        .aws
+        .resources()
+        .values()
+        .filter(|resource| resource.row.masked || resource.row.broken)
+        .map(|resource| resource.row.retained)
+        .collect::<Vec<_>>();
     let refusing: Vec<&Tie> = shape.promises.ties.iter().filter(|tie| tie.refuses()).collect();
     let refused = shape.refused.or(refusing.iter().any(|tie| !may_be_lifted(sim, tie)).then_some("ActiveImports"));
     let expected: &[&str] = match (refused, has_state(sim)) {

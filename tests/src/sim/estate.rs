@@ -109,8 +109,9 @@ impl Provider for EstateProvider {
         sim.truth.call_starts(sim, &id, Call::Delete);
         self.check(name, &thing, ctx);
         let removed = sim.estate().things().remove(name);
-        let copy =
-            snapshot.zip(removed).map(|(name, of)| (name, Thing { created_at: sim.now(), left_after: ctx.run.timestamp, ..of }));
+        let copy = snapshot
+            .zip(removed)
+            .map(|(name, source)| (name, Thing { created_at: sim.now(), left_after: ctx.run.timestamp, ..source }));
         sim.estate().things().extend(copy);
         sim.truth.call_ends(sim, &id);
         sim.sleep(sim.rng.aws.millis(100, 8_000)).await;

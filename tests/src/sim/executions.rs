@@ -153,7 +153,7 @@ impl Executions {
     fn spawn(&self, sim: &Arc<Sim>, arn: &str, from: String, input: Value) {
         let Some((kind, name)) = self.with(arn, |e| (e.kind, e.name.clone())) else { return };
         let runner = Runner { host: SimHost { sim: sim.clone(), arn: arn.to_owned(), name: format!("{} {name}", kind.name()) } };
-        let (sim, of) = (sim.clone(), arn.to_owned());
+        let (sim, task_arn) = (sim.clone(), arn.to_owned());
         let task = tokio::spawn(async move {
             let result = runner.run(kind.machine(), &from, input).await;
             let status = match result {
@@ -165,7 +165,7 @@ impl Executions {
                     ExecutionStatus::Failed { error: "States.Runtime".into(), cause: broken }
                 }
             };
-            sim.executions.ended(&sim, &of, status);
+            sim.executions.ended(&sim, &task_arn, status);
         });
         self.with(arn, |e| e.task = Some(task.abort_handle()));
     }

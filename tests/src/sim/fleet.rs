@@ -223,7 +223,8 @@ fn check_only_needs_hold(sim: &Sim, report: &Value) {
         if tie.how == How::Grants && explained::is_kept(shape, &tie.by) {
             continue;
         }
-        let is_needed = shape.promises.ties.iter().any(|of| of.how == How::Needs && of.stack() == tie.stack() && stays(&of.by));
+        let is_needed =
+            shape.promises.ties.iter().any(|other| other.how == How::Needs && other.stack() == tie.stack() && stays(&other.by));
         let reads =
             |state: &Value| state["outputReads"].as_array().into_iter().flatten().any(|read| read["sourceStack"] == tie.stack());
         if is_needed || shape.files.iter().any(|file| reads(&file.state) && stays(&file.stack)) {

@@ -196,7 +196,9 @@ impl Functions {
             "EBB_IGNORE_PREFIXES" => Some(super::shapes::IGNORED_PREFIX.to_owned()),
             _ => None,
         };
-        let own = |name: &str| sim.scenario.variables.iter().find(|(of, _)| *of == name).map(|(_, value)| (*value).to_owned());
+        let own = |name: &str| {
+            sim.scenario.variables.iter().find(|(variable, _)| *variable == name).map(|(_, value)| (*value).to_owned())
+        };
         let guardrails = Guardrails::from_vars(|name| own(name).or_else(|| var(name))).expect("the guardrails of the simulation");
         Functions {
             sim_services: Arc::new(SimServices(Arc::downgrade(sim))),

@@ -44,10 +44,10 @@ pub(super) fn is_in_a_network(name: &str) -> bool {
 
 /// Whether it is in a container that cannot go without it: a bus, a database, a log group, a zone, a role or a user.
 pub(super) fn is_in_a_container(name: &str) -> bool {
-    let of_identities = ["AccessKey", "GroupPolicy", "Policy", "RolePolicy", "UserPolicy"];
+    let identity_parts = ["AccessKey", "GroupPolicy", "Policy", "RolePolicy", "UserPolicy"];
     let others =
         ["Athena::NamedQuery", "Events::Rule", "Glue::Table", "Logs::LogStream", "Route53::RecordSet", "Scheduler::Schedule"];
-    name.strip_prefix("AWS::IAM::").is_some_and(|kind| of_identities.contains(&kind))
+    name.strip_prefix("AWS::IAM::").is_some_and(|kind| identity_parts.contains(&kind))
         || name.strip_prefix("AWS::").is_some_and(|name| others.contains(&name))
 }
 

@@ -152,7 +152,8 @@ impl Promises {
 
     /// Those, and all that may stay with them. A shared resource that is also retained keeps as much as a needed one.
     pub fn kept_for_others(&self) -> BTreeSet<&str> {
-        let with = self.survivors().flat_map(|of| self.kept_with(Survivor { cause: Cause::Neighbour, ..of }, |_| true));
+        let with =
+            self.survivors().flat_map(|survivor| self.kept_with(Survivor { cause: Cause::Neighbour, ..survivor }, |_| true));
         self.survivors().map(|survivor| survivor.id).chain(with.map(|noted| noted.to.as_str())).collect()
     }
 

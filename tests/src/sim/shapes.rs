@@ -181,7 +181,10 @@ impl Shape {
                 continue;
             }
             shared.insert(row.id.clone());
-            let record = match VARIABLES.iter().find(|(of, _)| *of == row.resource_type && !id.contains(':') && rng.chance(600)) {
+            let record = match VARIABLES
+                .iter()
+                .find(|(resource_type, _)| *resource_type == row.resource_type && !id.contains(':') && rng.chance(600))
+            {
                 Some(&(_, variable)) => {
                     let properties = json!({"Environment": {"Variables": {variable: id}}});
                     row_of("AWS::Lambda::Function", &format!("Neighbour-User{}", adopted.len()), properties, json!([]))
@@ -343,8 +346,8 @@ pub fn keep_keys_and_passwords(rows: &mut [Row], promises: &Promises) {
         return;
     }
     let takes_snapshot = |row: &&Row| row.snapshot || kinds::has_snapshot_by_default(&row.resource_type);
-    let of_snapshots: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
-    for row in rows.iter_mut().filter(|row| of_snapshots.contains(&row.id)) {
+    let snapshot_needs: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
+    for row in rows.iter_mut().filter(|row| snapshot_needs.contains(&row.id)) {
         row.retained |= kinds::is_key(&row.resource_type);
     }
     loop {
@@ -422,8 +425,8 @@ impl<'a> Names<'a> {
         found.push(role.to_owned());
         let name = &self.0[role]["physicalId"];
         for (id, row) in self.0 {
-            let of_role = row["properties"]["Roles"].as_array().is_some_and(|roles| roles.contains(name));
-            if row["resourceType"] == "AWS::IAM::Policy" && of_role {
+            let names_role = row["properties"]["Roles"].as_array().is_some_and(|roles| roles.contains(name));
+            if row["resourceType"] == "AWS::IAM::Policy" && names_role {
                 found.push(id.clone());
             }
         }

@@ -106,7 +106,7 @@ impl Truth {
 
     /// An invocation has ended.
     pub fn invocation_over(&self, invocation: u64) {
-        self.facts().readings.retain(|(of, _), _| *of != invocation);
+        self.facts().readings.retain(|(reader, _), _| *reader != invocation);
     }
 
     /// The execution of a teardown has ended.

@@ -80,15 +80,15 @@ fn the_latest_entry_decides_with_its_time() {
 fn the_guardrails_of_each_stack_that_has_retained_data_count() {
     let mut story = Story::configured(&[("EBB_ALLOW_DELETE_RETAINED", "Preview*")]);
     let (to_staging, from_staging) = (table("Orders").retained(), table("Control").retained());
-    let of_previews = table("Carts").retained();
-    leave(&mut story, "Preview1", &[&to_staging, &of_previews]);
+    let carts = table("Carts").retained();
+    leave(&mut story, "Preview1", &[&to_staging, &carts]);
     leave(&mut story, "Staging", &[&to_staging, &from_staging]);
-    leave(&mut story, "Preview2", &[&from_staging, &of_previews]);
+    leave(&mut story, "Preview2", &[&from_staging, &carts]);
     story.pass_days(15);
     story.tidy();
     story.delete_leftovers("Preview1", and(all(), "ifExists", true));
     story.stays(&[&to_staging, &from_staging]);
-    story.is_gone(&[&of_previews]);
+    story.is_gone(&[&carts]);
 }
 
 #[test]

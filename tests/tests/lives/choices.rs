@@ -76,14 +76,14 @@ fn no_handler_empties_saved_data_and_its_new_key_stays() {
         let uploads = bucket("Uploads");
         let control = bucket("Control");
         let handler = function("Handler");
-        let of_uploads = emptier(&uploads, &handler);
-        let of_control = emptier(&control, &handler);
-        let parts = [&uploads.encrypted(&key), &key, &control, &handler, &of_uploads, &of_control];
+        let uploads_emptier = emptier(&uploads, &handler);
+        let control_emptier = emptier(&control, &handler);
+        let parts = [&uploads.encrypted(&key), &key, &control, &handler, &uploads_emptier, &control_emptier];
         let mut story = saved(&uploads, choice);
         story.deploy("Preview1", &parts);
         story.tear_down("Preview1", data());
-        story.stays(&[&uploads, &of_uploads, &key]);
-        story.is_gone(&[&control, &of_control, &handler]);
+        story.stays(&[&uploads, &uploads_emptier, &key]);
+        story.is_gone(&[&control, &control_emptier, &handler]);
 
         story.deploy("Preview1", &parts);
         story.tear_down("Preview1", confirming(data(), &uploads));

@@ -121,20 +121,20 @@ fn the_grant_of_a_producer_counts_if_the_sweep_does_not_delete_it() {
 #[test]
 fn a_sweep_ignores_the_grant_of_a_producer_only_if_it_can_delete_that() {
     let orders = table("Orders");
-    let of_core = table("Sessions");
-    let of_other_importer = table("Carts");
-    for protected in [None, Some(&of_core), Some(&of_other_importer)] {
+    let sessions = table("Sessions");
+    let carts = table("Carts");
+    for protected in [None, Some(&sessions), Some(&carts)] {
         let mut story = Story::default();
-        story.deploy("PreviewCore", &[&of_core, &role("Reader"), &grant(&role("Reader"), &orders)]);
+        story.deploy("PreviewCore", &[&sessions, &role("Reader"), &grant(&role("Reader"), &orders)]);
         story.deploy("PreviewWeb", &[&orders]);
-        story.deploy("PreviewJobs", &[&of_other_importer]);
+        story.deploy("PreviewJobs", &[&carts]);
         // More importers than start at once.
         let more = ["Preview1", "Preview2", "Preview3", "Preview4", "Preview5"];
         for stack in more {
             story.deploy(stack, &[&topic(stack)]);
         }
         for stack in ["PreviewWeb", "PreviewJobs"].into_iter().chain(more) {
-            story.import_value(stack, "PreviewCore", &of_core);
+            story.import_value(stack, "PreviewCore", &sessions);
         }
         if let Some(part) = protected {
             story.protect(part);

@@ -109,7 +109,7 @@ fn live(states: &[Value], stores: &[Part], options: &Value, is_user_first: bool)
 /// A custom resource is nothing in AWS, and the name of a snapshot has its time.
 fn left(story: &Story) -> BTreeSet<String> {
     let things = story.things().into_iter().filter(|(id, _)| !ebb_catalog::is_custom_resource(&id.resource_type));
-    things.map(|(id, thing)| thing.copy_of.map_or(format!("{id:?}"), |of| format!("a snapshot of {of:?}"))).collect()
+    things.map(|(id, thing)| thing.copy_of.map_or(format!("{id:?}"), |source| format!("a snapshot of {source:?}"))).collect()
 }
 
 fn the_same_is_left(options: &Value) {

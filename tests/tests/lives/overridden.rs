@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 use crate::{all, and, leave};
 
-fn confirming(names: &[&str], of_leftovers: bool) -> Value {
+fn confirming(names: &[&str], only_leftovers: bool) -> Value {
     let options = and(all(), "confirmResources", names);
-    if of_leftovers { and(options, "onlyLeftovers", true) } else { options }
+    if only_leftovers { and(options, "onlyLeftovers", true) } else { options }
 }
 
 /// The logical IDs of the resources that the plan of this request shows as overridden.
@@ -24,7 +24,7 @@ fn a_plan_names_saved_or_dismissed_data_and_no_other_confirmed_resource() {
     let orders = table("Orders").retained();
     let users = table("Users").retained();
     for is_dismissed in [true, false] {
-        for of_leftovers in [true, false] {
+        for only_leftovers in [true, false] {
             let mut story = Story::default();
             leave(&mut story, "Shop", &[&orders, &users]);
             if is_dismissed {
@@ -32,10 +32,10 @@ fn a_plan_names_saved_or_dismissed_data_and_no_other_confirmed_resource() {
             } else {
                 story.retain("Shop", &["Orders"]);
             }
-            if !of_leftovers {
+            if !only_leftovers {
                 story.deploy("Shop", &[&orders, &users]);
             }
-            let request = confirming(&["Orders", "Users"], of_leftovers);
+            let request = confirming(&["Orders", "Users"], only_leftovers);
             assert_eq!(overridden(&mut story, "Shop", request.clone()), [&*orders.logical_id], "{story}");
             let output = story.tear_down("Shop", request);
             story.check(output["warningKinds"]["LostData"].to_string().contains("Orders"), "a run without a plan warns");
@@ -47,13 +47,13 @@ fn a_plan_names_saved_or_dismissed_data_and_no_other_confirmed_resource() {
 #[test]
 fn a_choice_after_the_plan_stops_its_teardown_and_a_new_plan_does_not() {
     let orders = table("Orders").retained();
-    for of_leftovers in [true, false] {
+    for only_leftovers in [true, false] {
         let mut story = Story::default();
         story.deploy("Shop", &[&orders]);
-        if of_leftovers {
+        if only_leftovers {
             story.tear_down("Shop", json!({}));
         }
-        let request = confirming(&["Orders"], of_leftovers);
+        let request = confirming(&["Orders"], only_leftovers);
         for stays in [true, false] {
             let plan = story.tear_down("Shop", and(request.clone(), "dryRun", true));
             story.retain("Shop", &["Orders"]);

@@ -16,8 +16,8 @@ fn a_preview_neither_deletes_nor_empties_the_bucket_that_staging_has_retained() 
     let uploads = bucket("Uploads");
     let control = bucket("Control");
     let handler = function("Handler");
-    let of_uploads = emptier(&uploads, &handler);
-    let of_control = emptier(&control, &handler);
+    let uploads_emptier = emptier(&uploads, &handler);
+    let control_emptier = emptier(&control, &handler);
     for policy in ["Delete", "Retain"] {
         for has_left_its_list in [false, true] {
             let mut story = only_previews();
@@ -25,7 +25,7 @@ fn a_preview_neither_deletes_nor_empties_the_bucket_that_staging_has_retained() 
             for options in [data(), all(), and(all(), "confirmResources", json!(["Uploads"]))] {
                 story.deploy(
                     "Preview1",
-                    &[&uploads.encrypted(&key).policy(policy), &key, &control, &handler, &of_uploads, &of_control],
+                    &[&uploads.encrypted(&key).policy(policy), &key, &control, &handler, &uploads_emptier, &control_emptier],
                 );
                 if has_left_its_list {
                     story.delete_leftovers("team/Staging", json!({}));
@@ -34,8 +34,8 @@ fn a_preview_neither_deletes_nor_empties_the_bucket_that_staging_has_retained() 
                 let output = story.tear_down("Preview1", options);
                 story.check(output["result"] == "Deleted", "the rest of the stack is deleted");
                 story.tidy_for_weeks(3);
-                story.stays(&[&uploads, &of_uploads, &key]);
-                story.is_gone(&[&control, &of_control, &handler]);
+                story.stays(&[&uploads, &uploads_emptier, &key]);
+                story.is_gone(&[&control, &control_emptier, &handler]);
                 story.check(story.listed("Preview1").iter().all(|entry| entry.stuck().is_none()), "it stays on purpose");
             }
         }
@@ -155,19 +155,19 @@ fn a_teardown_retains_its_data_while_it_cannot_read_a_list() {
 fn the_handler_of_a_third_stack_empties_it_only_with_delete_retained_for_both() {
     let uploads = bucket("Uploads");
     let handler = function("Handler");
-    let of_uploads = custom_resource("Cleaner", &handler).naming(&uploads, "BucketName", uploads.physical_id());
+    let cleaner = custom_resource("Cleaner", &handler).naming(&uploads, "BucketName", uploads.physical_id());
     for (retainer, options, is_called) in [("Staging", all(), false), ("PreviewOld", data(), false), ("PreviewOld", all(), true)]
     {
         for has_left_its_list in [false, true] {
             let mut story = only_previews();
             leave(&mut story, retainer, &[&uploads.retained()]);
             story.deploy("PreviewData", &[&uploads]);
-            story.deploy("PreviewApp", &[&handler, &of_uploads]);
+            story.deploy("PreviewApp", &[&handler, &cleaner]);
             if has_left_its_list {
                 story.delete_leftovers(retainer, json!({}));
             }
             let output = story.tear_down("PreviewApp", options.clone());
-            story.check(output["result"] == "Deleted" && story.exists(&of_uploads) != is_called, "only the options decide");
+            story.check(output["result"] == "Deleted" && story.exists(&cleaner) != is_called, "only the options decide");
         }
     }
 }

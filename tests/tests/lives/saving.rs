@@ -351,15 +351,15 @@ fn ebb_does_not_say_saved_while_a_handler_of_any_stack_may_empty_the_bucket() {
     let uploads = bucket("Uploads").retained();
     let handler = function("Handler");
     let emptier = emptier(&uploads, &handler);
-    for of_handler in ["Preview1", "team/Other"] {
+    for handler_stack in ["Preview1", "team/Other"] {
         let warnings = at_each_moment(&emptier, |story, after| {
-            story.deploy(of_handler, &[&handler, &emptier]);
+            story.deploy(handler_stack, &[&handler, &emptier]);
             let with_handler = [&uploads, &handler, &emptier];
-            story.deploy("Preview1", if of_handler == "Preview1" { &with_handler } else { &with_handler[..1] });
+            story.deploy("Preview1", if handler_stack == "Preview1" { &with_handler } else { &with_handler[..1] });
             story.retain_after(after, "Preview1", &uploads);
-            story.tear_down(of_handler, data());
+            story.tear_down(handler_stack, data());
         });
-        assert!(warnings > 0, "{of_handler}");
+        assert!(warnings > 0, "{handler_stack}");
     }
 }
 

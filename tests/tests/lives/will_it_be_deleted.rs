@@ -57,7 +57,7 @@ fn subjects() -> Vec<(Part, Vec<Fact>)> {
     let secret = secret("Password");
     let zone = zone("Zone");
     let group = security_group("Group");
-    let of_table = vec![
+    let table_facts = vec![
         Fact::NamedBefore,
         Fact::Dismissed,
         Fact::Policy("RetainExceptOnCreate"),
@@ -65,21 +65,22 @@ fn subjects() -> Vec<(Part, Vec<Fact>)> {
         Fact::DataGranted,
         Fact::Protected,
     ];
-    let of_key = vec![
+    let key_facts = vec![
         Fact::DataGranted,
         Fact::KeyOrPasswordOf(table("Orders").encrypted(&key).retained()),
         Fact::KeyOrPasswordOf(database("Db").encrypted(&key)),
     ];
-    let of_secret = vec![Fact::DataNeeded, Fact::KeyOrPasswordOf(database("Db").password(&secret).retained())];
-    let of_zone = vec![
+    let secret_facts = vec![Fact::DataNeeded, Fact::KeyOrPasswordOf(database("Db").password(&secret).retained())];
+    let zone_facts = vec![
         Fact::Contains(record("Api", &zone)),
         Fact::DataNeeded,
         Fact::NetworkOrZoneOf(record("Www", &zone).retained()),
         Fact::Blocked,
     ];
     let in_group = database("Db").naming(&group, "VPCSecurityGroups", json!([group.physical_id()]));
-    let of_group = vec![Fact::OtherNeeded, Fact::NetworkOrZoneOf(in_group.retained()), Fact::Blocked];
-    let mut subjects = vec![(table("Orders"), of_table), (key, of_key), (secret, of_secret), (zone, of_zone), (group, of_group)];
+    let group_facts = vec![Fact::OtherNeeded, Fact::NetworkOrZoneOf(in_group.retained()), Fact::Blocked];
+    let mut subjects =
+        vec![(table("Orders"), table_facts), (key, key_facts), (secret, secret_facts), (zone, zone_facts), (group, group_facts)];
     for (_, facts) in &mut subjects {
         facts.extend([Fact::Named, Fact::ExportedAndNeeded, Fact::InOtherState, Fact::Policy("Retain"), Fact::Nothing]);
     }

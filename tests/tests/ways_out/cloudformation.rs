@@ -151,7 +151,7 @@ fn with_retained_table(answer: Result<Standing, DeleteError>) -> App {
 #[tokio::test(start_paused = true)]
 async fn a_retained_table_refuses_the_stack_only_if_its_owner_has_what_would_be_deleted() {
     for (other, refusal) in [("Other", Some(Refusal::InCloudFormation)), ("Another", None)] {
-        let app = with_retained_table(Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", other)], ..owned() }));
+        let app = with_retained_table(Ok(Standing { stack_fingerprints: vec![fingerprint(QUEUE, "Other", other)], ..owned() }));
         for fields in [json!({"dryRun": true}), json!({"skipGuarded": true})] {
             let output = app.tear_down(fields).await;
             assert_eq!(output.refusal, refusal, "{output:?}");
@@ -169,8 +169,8 @@ async fn a_policy_is_cloudformations_if_its_role_is_too() {
     for (role, refusal) in [("Role", Some(Refusal::InCloudFormation)), ("Shop-Role-1A2B", None)] {
         let table = row(TABLE, json!({"deletionPolicy": "Retain"}));
         let app = App::with(json!({"It": table, "Role": row(ROLE, json!({})), "Grant": row(POLICY, json!({}))}));
-        let of_same_stack = vec![fingerprint(ROLE, "Role", role), fingerprint(POLICY, "Grant", "Shop-Grant-3C4D")];
-        let app = answering(app, vec![Ok(Standing { of_same_stack, ..owned() })]);
+        let stack_fingerprints = vec![fingerprint(ROLE, "Role", role), fingerprint(POLICY, "Grant", "Shop-Grant-3C4D")];
+        let app = answering(app, vec![Ok(Standing { stack_fingerprints, ..owned() })]);
         assert_eq!(app.tear_down(json!({"dryRun": true, "retainResources": ["Role"]})).await.refusal, refusal);
         assert_eq!(app.tear_down(json!({"retainResources": ["Role", "Grant"]})).await.result, RunResult::Deleted);
     }
@@ -178,7 +178,7 @@ async fn a_policy_is_cloudformations_if_its_role_is_too() {
 
 #[tokio::test(start_paused = true)]
 async fn a_retained_table_in_a_nested_stack_answers_for_its_parent() {
-    let tree = |queue| Ok(Standing { of_same_stack: vec![fingerprint(QUEUE, "Other", queue)], ..Standing::default() });
+    let tree = |queue| Ok(Standing { stack_fingerprints: vec![fingerprint(QUEUE, "Other", queue)], ..Standing::default() });
     let refused = Some(Refusal::InCloudFormation);
     for (tree, refusal) in [
         (tree("Other"), refused),

@@ -74,9 +74,9 @@ fn policies_after(before: &Placement<'_>) -> DeletePolicies {
         }
     }
     let worker = placed(called.copied(), &before.worker);
-    let of_role =
+    let numbered_role =
         |(n, actions): (usize, Vec<&'static str>)| placed(actions, before.delete_roles.get(n).map_or(&[], Vec::as_slice));
-    let delete_roles = Vec::from_iter(roles.into_iter().enumerate().map(of_role));
+    let delete_roles = Vec::from_iter(roles.into_iter().enumerate().map(numbered_role));
     let extended = delete_roles.iter().flatten().chain(&worker).flatten().copied().filter(|action| is_extended(action)).collect();
     let native_types = all().filter(|entry| entry.method == Method::Provider).map(|entry| entry.name).collect();
     DeletePolicies { worker, delete_roles, extended, native_types }

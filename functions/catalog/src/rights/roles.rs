@@ -57,8 +57,9 @@ mod tests {
         let is_new = |name: &str| name.starts_with("AWS::Athena::");
         let before: Roles = ALL.keys().filter(|name| !is_new(name)).map(|name| (*name, 1)).collect();
         let after = with_new_types(&before);
-        let roles =
-            |of_new: bool| BTreeSet::from_iter(after.iter().filter(|(name, _)| is_new(name) == of_new).map(|(_, role)| *role));
+        let roles = |has_new_types: bool| {
+            BTreeSet::from_iter(after.iter().filter(|(name, _)| is_new(name) == has_new_types).map(|(_, role)| *role))
+        };
         assert_eq!((after.len(), roles(false), roles(true)), (ALL.len(), [1].into(), [2, 3].into()));
     }
 }

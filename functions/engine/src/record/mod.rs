@@ -76,7 +76,7 @@ pub struct RunRecord {
     /// What the run may leave in AWS, and the deletes of log groups.
     #[serde(default, skip_serializing_if = "is_default")]
     pub traces: Traces,
-    /// What the run has to do in the bucket besides the states of its resources.
+    /// What the run has to do in the bucket in addition to the states of its resources.
     #[serde(default, skip_serializing_if = "is_default")]
     pub remains: Remains,
     /// What other stacks may use of these stacks.

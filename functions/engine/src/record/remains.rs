@@ -1,4 +1,5 @@
-//! What a run has to do in the bucket besides the states of its resources. The states do not tell it once they are deleted.
+//! What a run has to do in the bucket in addition to the states of its resources. The states do not tell it once they are
+//! deleted.
 
 use std::collections::BTreeSet;
 

@@ -85,8 +85,8 @@ impl<'a> Known<'a> {
     /// Returns keys for an index of records. Two records that [`Known::compare_names`] does not call different share at least one
     /// key, so a lookup misses no possible match.
     pub(crate) fn hashes(&self) -> BTreeSet<Hash> {
-        let of_id = |id: &str| hash([self.resource_type, &id.to_ascii_lowercase()]);
-        self.identities.iter().copied().chain([of_id(self.physical_id), of_id(&short(self.physical_id))]).collect()
+        let id_hash = |id: &str| hash([self.resource_type, &id.to_ascii_lowercase()]);
+        self.identities.iter().copied().chain([id_hash(self.physical_id), id_hash(&short(self.physical_id))]).collect()
     }
 
     pub(crate) fn likeness(&self, other: &Known<'_>) -> Likeness {
@@ -204,11 +204,13 @@ mod tests {
 
     #[test]
     fn a_snapshot_is_neither_its_source_nor_another_snapshot_of_it() {
-        let of = |kind, name| entry(kind, "AWS::RDS::DBInstance", name);
-        let first = of("finalSnapshot", "db");
-        for (other, expected) in
-            [(of("finalSnapshot", "db"), Same), (of("finalSnapshot", "db-2"), Different), (of("retained", "db"), Different)]
-        {
+        let instance = |kind, name| entry(kind, "AWS::RDS::DBInstance", name);
+        let first = instance("finalSnapshot", "db");
+        for (other, expected) in [
+            (instance("finalSnapshot", "db"), Same),
+            (instance("finalSnapshot", "db-2"), Different),
+            (instance("retained", "db"), Different),
+        ] {
             assert_eq!(Known::from_entry(&first, "").compare(&Known::from_entry(&other, "")), expected, "{other:?}");
         }
     }

@@ -75,9 +75,12 @@ fn a_stack_has_no_resources_of_stacks_with_similar_names() {
     for id in ["S/A", "S-2/B", "S~C/D", "S~C~E/F", "S/a/b|c", "S0/G"] {
         record.resources.insert(id.into(), ResourceRecord { status: Status::Deleted, ..ResourceRecord::default() });
     }
-    let of = |stack: &str| record.deleted_in(stack).map(str::to_owned).collect::<Vec<_>>();
-    assert_eq!(of("S"), ["A", "a/b|c"]);
-    assert_eq!((of("S~C"), of("S~C~E"), of("S-2")), (vec!["D".to_owned()], vec!["F".to_owned()], vec!["B".to_owned()]));
+    let deleted_in = |stack: &str| record.deleted_in(stack).map(str::to_owned).collect::<Vec<_>>();
+    assert_eq!(deleted_in("S"), ["A", "a/b|c"]);
+    assert_eq!(
+        (deleted_in("S~C"), deleted_in("S~C~E"), deleted_in("S-2")),
+        (vec!["D".to_owned()], vec!["F".to_owned()], vec!["B".to_owned()])
+    );
 }
 
 /// A resource whose delete is in progress stays in the state.

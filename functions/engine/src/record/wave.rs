@@ -29,7 +29,7 @@ pub enum TaskMode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum OwnerQuestion {
-    /// Beside its other checks, or before its delete.
+    /// Together with its other checks, or before its delete.
     Also,
     /// The resource needs no other check.
     Only,

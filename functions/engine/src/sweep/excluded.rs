@@ -97,7 +97,7 @@ impl Problem {
     }
 }
 
-/// Why a stack was not chosen, besides problems and the errors of a teardown.
+/// Why a stack was not chosen, except for problems and the errors of a teardown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub enum ExclusionReason {

@@ -108,8 +108,8 @@ fn has_failed(row: &GroupRow) -> bool {
 
 /// All its leftovers have stayed because of marks, neighbours or AWS, and may do so every night.
 pub(super) fn was_in_vain(row: &GroupRow) -> bool {
-    let of_leftovers = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
-    of_leftovers.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))
+    let leftovers_result = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
+    leftovers_result.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))
 }
 
 fn digest(select: &Select) -> String {

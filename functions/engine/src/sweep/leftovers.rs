@@ -68,7 +68,8 @@ pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, 
 pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &ChosenLeftovers, failures: &Failures) -> bool {
     let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
     // A run that has deleted the rest of the list is not among the failures.
-    let refused_at = choice.listed.entries.values().filter_map(|entry| entry.refused_by_aws(run)).map(|of| of.since).max();
+    let refused_at =
+        choice.listed.entries.values().filter_map(|entry| entry.refused_by_aws(run)).map(|refusal| refusal.since).max();
     let last = failures.last(tree).max(refused_at).max((!choice.has_any()).then_some(left_at));
     run.options.only_leftovers.is_some_and(|only| only.takes(left_at))
         && last.is_none_or(|at| run.timestamp.saturating_sub(at) >= ASK_AGAIN)

@@ -229,9 +229,9 @@ impl Sweep {
 
     /// The account of a location: that of its bucket if it was found, otherwise the role's, otherwise the installation's own.
     pub fn account(&self, location: usize) -> String {
-        let of = self.locations.get(location);
-        let bucket_location = of.and_then(|location| Some(location.bucket_location.as_ref()?.account.as_str()));
-        let role = of.and_then(|location| location.target.as_ref()).map(|target| account_of_role(&target.role_arn));
+        let requested = self.locations.get(location);
+        let bucket_location = requested.and_then(|location| Some(location.bucket_location.as_ref()?.account.as_str()));
+        let role = requested.and_then(|location| location.target.as_ref()).map(|target| account_of_role(&target.role_arn));
         let home = ExecutionArn::parse(&self.execution).map(|arn| arn.account);
         bucket_location.or(role).or(home).unwrap_or_default().to_owned()
     }

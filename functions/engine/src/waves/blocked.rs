@@ -44,11 +44,11 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
             Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
             None if elapsed >= timeout => timed_out(state, node, resource, timeout),
             _ => {
-                let of_error = context.error.as_ref().and_then(|error| error.until);
-                let of_worker = (resource.unknown_since > 0).then_some(resource.unknown_since + LONGEST_UNAVAILABLE);
-                let of_delete = begun_at + timeout + if context.failure.is_some() { RESTORE } else { 0 };
+                let error_deadline = context.error.as_ref().and_then(|error| error.until);
+                let worker_deadline = (resource.unknown_since > 0).then_some(resource.unknown_since + LONGEST_UNAVAILABLE);
+                let delete_deadline = begun_at + timeout + if context.failure.is_some() { RESTORE } else { 0 };
                 if let Some(resource) = state.row_mut(node) {
-                    resource.waits_until = of_error.into_iter().chain(of_worker).fold(of_delete, Millis::min);
+                    resource.waits_until = error_deadline.into_iter().chain(worker_deadline).fold(delete_deadline, Millis::min);
                 }
                 continue;
             }
@@ -142,7 +142,8 @@ fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
         retained => retained,
     };
     let survivors: Vec<Survivor> = state.rows().filter_map(|(node, row)| Some(Survivor { node, cause: cause(row)? })).collect();
-    let (guarded, others): (Vec<Survivor>, Vec<Survivor>) = survivors.into_iter().partition(|of| of.cause == Cause::Guard);
+    let (guarded, others): (Vec<Survivor>, Vec<Survivor>) =
+        survivors.into_iter().partition(|survivor| survivor.cause == Cause::Guard);
     let exists = |node: usize| state.status(node).is_some_and(|status| status != Status::Deleted);
     // A store that is retained itself has its own cause, which has decided what stays with it.
     let is_held = |node: usize| exists(node) && state.status(node) != Some(Status::Retained);

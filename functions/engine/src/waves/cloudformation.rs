@@ -63,8 +63,8 @@ fn fingerprint_of(row: &Row, run: &Run) -> Option<String> {
     Some(fingerprint(&row.resource_type, &row.logical_id, id.as_deref().unwrap_or(recorded)))
 }
 
-/// Notes what cdkd has created beside resources that an import may have recorded. CloudFormation would not know those that cdkd has
-/// created, so its answer about one of them would say nothing about the others.
+/// Notes what cdkd has created in addition to resources that an import may have recorded. CloudFormation would not know those
+/// that cdkd has created, so its answer about one of them would say nothing about the others.
 pub fn note_added_resources(record: &mut RunRecord, graph: &Graph, runs: &[PastRun]) {
     let created: BTreeSet<(&str, &str)> = runs.iter().flat_map(PastRun::created).collect();
     let (added, others): (Vec<&Node>, Vec<&Node>) = graph.nodes().iter().partition(|node| {
@@ -79,12 +79,12 @@ pub fn note_added_resources(record: &mut RunRecord, graph: &Graph, runs: &[PastR
 
 /// The one question of a run that deletes no data, and the node whose check asks it. A retained resource has no task of its own.
 pub(super) fn about_stack<'r>(
-    of_run: &RunRecord,
+    run_record: &RunRecord,
     graph: &Graph,
     links: &Links<'_>,
     row_of: impl Fn(usize) -> Option<&'r ResourceRecord>,
 ) -> Option<(usize, StackQuestion)> {
-    let (run, nodes) = (&of_run.run, graph.nodes());
+    let (run, nodes) = (&run_record.run, graph.nodes());
     if run.is_of_leftovers() {
         return None;
     }
@@ -135,7 +135,7 @@ pub(super) fn about_stack<'r>(
         }
         // A result that comes from the state takes the place of a check.
         if record.preflight_result.is_none() || record.checked_at > 0 {
-            askers.push((node, frontier::has_preflight(of_run, record)));
+            askers.push((node, frontier::has_preflight(run_record, record)));
         }
     }
     // No answer could show that CloudFormation has the parts.

@@ -17,9 +17,9 @@ use crate::{ResourceRecord, RunRecord, Status};
 pub(super) fn forecast(state: &mut PlanState<'_>) {
     settle_compared(state);
     let (graph, mut left) = (state.graph, left_at_the_end(state));
-    for (node, of) in graph.nodes().iter().enumerate() {
+    for (node, graph_node) in graph.nodes().iter().enumerate() {
         let open = state.row_mut(node).filter(|row| row.would_be_deleted());
-        if let Some((row, end)) = open.zip(left.remove(&of.id)) {
+        if let Some((row, end)) = open.zip(left.remove(&graph_node.id)) {
             *row = end;
         }
     }

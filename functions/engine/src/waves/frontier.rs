@@ -270,8 +270,8 @@ impl ResourceRecord {
 pub(super) fn guard(state: &mut PlanState<'_>, has_begun: bool) {
     let told =
         |reason: Code, message: &str| if reason == Code::Guarded { message.to_owned() } else { format!("{message} ({reason})") };
-    let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, told(reason, message)));
-    let guarded: Vec<(usize, String)> = state.graph.by_id().iter().filter_map(of).collect();
+    let guard_of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, told(reason, message)));
+    let guarded: Vec<(usize, String)> = state.graph.by_id().iter().filter_map(guard_of).collect();
     if guarded.is_empty() {
         return;
     }

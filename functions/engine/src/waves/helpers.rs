@@ -23,24 +23,24 @@ const PATIENCE: Millis = 5 * 60_000;
 
 /// The target, if the same stack records it. A nested stack could not wait for a resource of its parent.
 pub(super) fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
-    let (nodes, of) = (graph.nodes(), &graph.nodes()[node]);
-    let Some(Helper { target: Some(target), attribute, .. }) = ebb_catalog::helpers::find(&of.row.resource_type) else {
-        return links.from(node, Link::Parent).into_iter().find(|&parent| nodes[parent].stack == of.stack);
+    let (nodes, helper) = (graph.nodes(), &graph.nodes()[node]);
+    let Some(Helper { target: Some(target), attribute, .. }) = ebb_catalog::helpers::find(&helper.row.resource_type) else {
+        return links.from(node, Link::Parent).into_iter().find(|&parent| nodes[parent].stack == helper.stack);
     };
-    let name = of.row.properties.get(target.property)?.as_str()?;
+    let name = helper.row.properties.get(target.property)?.as_str()?;
     let is_named = |row: &Row| match attribute {
         Some(attribute) => row.attributes.get(attribute).is_some_and(|value| value == name),
         None => row.physical_id.as_deref() == Some(name),
     };
-    let of_type =
-        || (0..nodes.len()).filter(|&n| nodes[n].stack == of.stack && nodes[n].row.resource_type == target.resource_type);
-    if let Some(named) = of_type().find(|&n| is_named(&nodes[n].row)) {
+    let candidates =
+        || (0..nodes.len()).filter(|&n| nodes[n].stack == helper.stack && nodes[n].row.resource_type == target.resource_type);
+    if let Some(named) = candidates().find(|&n| is_named(&nodes[n].row)) {
         return Some(named);
     }
     // A state may lack the attribute. But the helper has read it, and so depends on its target.
     let attribute = attribute?;
     let lacks_attribute = |row: &Row| row.attributes.get(attribute).is_none_or(|value| value == "");
-    let needed = Vec::from_iter(of_type().filter(|&n| of.row.dependencies.contains(&nodes[n].row.logical_id)));
+    let needed = Vec::from_iter(candidates().filter(|&n| helper.row.dependencies.contains(&nodes[n].row.logical_id)));
     match needed[..] {
         [only] if lacks_attribute(&nodes[only].row) => Some(only),
         _ => None,

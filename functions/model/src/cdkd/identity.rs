@@ -39,11 +39,11 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         return Vec::new();
     }
     let Some(id) = row.physical_id.as_deref().filter(|id| !is_masked(id)) else { return Vec::new() };
-    let identity = |names: BTreeSet<String>, of: &str| Identity {
+    let identity = |names: BTreeSet<String>, id_or_arn: &str| Identity {
         resource_type: ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type).to_owned(),
         region: match ebb_catalog::is_global(resource_type) {
             true => String::new(),
-            false => Arn::parse(of).map(|arn| arn.region).filter(|region| !region.is_empty()).unwrap_or(region).to_owned(),
+            false => Arn::parse(id_or_arn).map(|arn| arn.region).filter(|region| !region.is_empty()).unwrap_or(region).to_owned(),
         },
         names: names.iter().map(|name| folded(resource_type, name)).collect(),
     };
@@ -58,13 +58,13 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         if holders.is_empty() {
             holders.extend(Some(if is_named { role } else { name }).filter(|holder| !holder.is_empty()));
         }
-        let of = |holder: &str, name: &str| {
+        let holder_identity = |holder: &str, name: &str| {
             let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
             identity(names.collect(), holder)
         };
         let separate_name = if is_named { separate_policy_name(id, &row.properties) } else { None };
         let names = [Some(name), separate_name].into_iter().flatten();
-        return names.flat_map(|name| holders.iter().map(move |holder| of(holder, name))).collect();
+        return names.flat_map(|name| holders.iter().map(move |holder| holder_identity(holder, name))).collect();
     }
     let mut names: BTreeSet<String> = id.split('|').map(short).collect();
     let properties = match resource_type {
@@ -204,8 +204,9 @@ mod tests {
     type Recorded = (&'static str, &'static str, Value);
 
     fn are_same(one: Recorded, other: Recorded) -> bool {
-        let of = |(resource_type, id, properties): Recorded| identities(&row(resource_type, id, properties), "us-east-1");
-        let (one, other) = (of(one), of(other));
+        let identities_of =
+            |(resource_type, id, properties): Recorded| identities(&row(resource_type, id, properties), "us-east-1");
+        let (one, other) = (identities_of(one), identities_of(other));
         one.iter().any(|identity| other.contains(identity))
     }
 

@@ -280,9 +280,9 @@ fn exports(row: &Row, id: &str) -> Option<Vec<End>> {
 }
 
 fn control_plane(row: &Row, id: &str) -> Option<Vec<End>> {
-    let mut of_cdk = json::items(&property(row, "Config")["logging"]["clusterLogging"]).iter();
+    let mut cdk_setups = json::items(&property(row, "Config")["logging"]["clusterLogging"]).iter();
     let is_used = !json::items(&property(row, "Logging")["ClusterLogging"]["EnabledTypes"]).is_empty()
-        || of_cdk.any(|setup| is_true(setup.get("enabled")));
+        || cdk_setups.any(|setup| is_true(setup.get("enabled")));
     one(format!("{}/cluster", last_part(id)), is_used)
 }
 

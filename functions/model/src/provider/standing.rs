@@ -17,7 +17,7 @@ pub struct Standing {
     pub let_go_at: Option<crate::Millis>,
     /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what that stack owns.
     #[debug(skip)]
-    pub of_same_stack: Vec<String>,
+    pub stack_fingerprints: Vec<String>,
     /// The ID of that stack.
     pub stack_id: Option<String>,
     /// Whether the stack may own more, for which the answer had no room.

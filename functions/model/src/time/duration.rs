@@ -107,9 +107,9 @@ mod tests {
 
     #[test]
     fn the_reading_decides_about_m_and_a_bare_number() {
-        let of = |reading| ["3m", "3"].map(|text| millis(text, reading));
-        assert_eq!(of(Reading::LONG), [Err(Unreadable::AmbiguousUnit), Err(Unreadable::NotADuration)]);
-        assert_eq!(of(Reading::SHORT), [Ok(180_000), Err(Unreadable::NotADuration)]);
-        assert_eq!(of(Reading::with_unit(HOUR)), [Ok(180_000), Ok(10_800_000)]);
+        let read_both = |reading| ["3m", "3"].map(|text| millis(text, reading));
+        assert_eq!(read_both(Reading::LONG), [Err(Unreadable::AmbiguousUnit), Err(Unreadable::NotADuration)]);
+        assert_eq!(read_both(Reading::SHORT), [Ok(180_000), Err(Unreadable::NotADuration)]);
+        assert_eq!(read_both(Reading::with_unit(HOUR)), [Ok(180_000), Ok(10_800_000)]);
     }
 }

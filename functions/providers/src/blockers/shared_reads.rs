@@ -36,7 +36,7 @@ struct Reads {
 pub(crate) struct SharedReads(Arc<Reads>);
 
 impl SharedReads {
-    /// For a check, the reads of the checks beside it. For a delete, none: it asks afresh.
+    /// For a check, the reads of the checks that run together with it. For a delete, none: it asks afresh.
     pub(crate) fn from_context(cx: &Cx<'_>) -> Self {
         match cx.asker {
             Asker::Check => OF_CHECKS.try_with(SharedReads::clone).unwrap_or_default(),

@@ -56,8 +56,8 @@ pub(crate) fn remedy(call: &CallError, kind: &ErrorKind, known: &Type, is: impl 
         ErrorKind::Fatal => (call.is(FINAL) || known.fatal.iter().any(|rule| is(rule))).then_some(Remedy::Change),
     };
     let text = call.message.to_lowercase();
-    let of_type = known.ways_out.iter().find(|(rule, _)| is(rule));
-    let rule = of_type.or_else(|| OF_ALL_TYPES.iter().find(|(fragment, _)| says(call, &text, fragment)));
+    let type_rule = known.ways_out.iter().find(|(rule, _)| is(rule));
+    let rule = type_rule.or_else(|| OF_ALL_TYPES.iter().find(|(fragment, _)| says(call, &text, fragment)));
     rule.map(|(_, way_out)| Remedy::from(*way_out)).or(by_kind)
 }
 

@@ -188,7 +188,7 @@ fn a_types_own_rules_come_first() {
     ] {
         assert_eq!(classify(&error(code, message, 400), &known).kind, kind, "{code} {message}");
     }
-    let other = CallError { of_another_resource: true, ..error("A", "gone", 400) };
+    let other = CallError { is_about_another_resource: true, ..error("A", "gone", 400) };
     assert_eq!(classify(&other, &known).kind, passes(7, 70), "not found, but another resource");
 }
 

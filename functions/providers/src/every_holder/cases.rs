@@ -97,7 +97,7 @@ pub(super) fn all() -> Vec<Case> {
 }
 
 fn networks() -> Vec<Case> {
-    let of_rules = |set, rule_type, peer, named| Case {
+    let rules_case = |set, rule_type, peer, named| Case {
         resource_type: "AWS::EC2::SecurityGroup",
         id: "sg-1",
         answers: vec![group_with_rules(set, &[5432], "")],
@@ -105,7 +105,7 @@ fn networks() -> Vec<Case> {
         named,
         ended_by: vec![(rule_type, "sgr-1", rule(peer, "sg-1", 5432)), plain("AWS::EC2::SecurityGroup", "sg-db")],
     };
-    let of_interface = |resource_type, id, delete| Case {
+    let interface_case = |resource_type, id, delete| Case {
         resource_type,
         id,
         answers: vec![interface("<description>by hand</description><status>available</status>")],
@@ -116,11 +116,11 @@ fn networks() -> Vec<Case> {
     let association =
         items("associationSet", "<routeTableAssociationId>rtbassoc-1</routeTableAssociationId><subnetId>subnet-9</subnetId>");
     vec![
-        of_rules("ipPermissions", "AWS::EC2::SecurityGroupIngress", "Source", "sg-db (its ingress rules"),
-        of_rules("ipPermissionsEgress", "AWS::EC2::SecurityGroupEgress", "Destination", "sg-db (its egress rules"),
-        of_interface("AWS::EC2::SecurityGroup", "sg-1", "DeleteSecurityGroup"),
-        of_interface("AWS::EC2::Subnet", "subnet-1", "DeleteSubnet"),
-        of_interface("AWS::EC2::VPC", "vpc-1", "DeleteVpc"),
+        rules_case("ipPermissions", "AWS::EC2::SecurityGroupIngress", "Source", "sg-db (its ingress rules"),
+        rules_case("ipPermissionsEgress", "AWS::EC2::SecurityGroupEgress", "Destination", "sg-db (its egress rules"),
+        interface_case("AWS::EC2::SecurityGroup", "sg-1", "DeleteSecurityGroup"),
+        interface_case("AWS::EC2::Subnet", "subnet-1", "DeleteSubnet"),
+        interface_case("AWS::EC2::VPC", "vpc-1", "DeleteVpc"),
         Case {
             resource_type: "AWS::EC2::RouteTable",
             id: "rtb-1",
@@ -253,7 +253,7 @@ fn edges() -> Vec<Case> {
         "<S3OriginConfig><OriginAccessIdentity>origin-access-identity/cloudfront/X1</OriginAccessIdentity></S3OriginConfig>";
     let group = format!("<TargetGroupArn>{TARGET_GROUP}</TargetGroupArn>{}", members("LoadBalancerArns", BALANCER));
     let certificates = |arn: &str| members("Certificates", &format!("<CertificateArn>{arn}</CertificateArn>"));
-    let of_balancer = |default: &str, others: &[(&'static str, String)]| Case {
+    let balancer_case = |default: &str, others: &[(&'static str, String)]| Case {
         resource_type: "AWS::CertificateManager::Certificate",
         id: CERTIFICATE,
         answers: [&[users_of_certificate(BALANCER), ("DescribeListeners", members("Listeners", &certificates(default)))], others]
@@ -281,8 +281,8 @@ fn edges() -> Vec<Case> {
             named: "distribution/E1",
             ended_by: vec![plain(DISTRIBUTION, "E1")],
         },
-        of_balancer(CERTIFICATE, &[]),
-        of_balancer("another", &[("DescribeListenerCertificates", certificates(CERTIFICATE))]),
+        balancer_case(CERTIFICATE, &[]),
+        balancer_case("another", &[("DescribeListenerCertificates", certificates(CERTIFICATE))]),
         Case {
             resource_type: "AWS::CloudFront::OriginAccessControl",
             id: "X1",
@@ -314,7 +314,7 @@ fn edges() -> Vec<Case> {
 }
 
 fn capacities() -> Vec<Case> {
-    let of_database = |resource_type, answer, named, ended_by| Case {
+    let database_case = |resource_type, answer, named, ended_by| Case {
         resource_type,
         id: "private",
         answers: vec![answer],
@@ -330,9 +330,9 @@ fn capacities() -> Vec<Case> {
     let described =
         json!({ "containerInstances": [{ "containerInstanceArn": arn, "ec2InstanceId": "i-1", "status": "ACTIVE" }] });
     vec![
-        of_database("AWS::RDS::DBSubnetGroup", database("available"), "restored (instance)", "AWS::RDS::DBInstance"),
-        of_database("AWS::DocDB::DBSubnetGroup", cluster(), "restored (cluster)", "AWS::DocDB::DBCluster"),
-        of_database("AWS::Neptune::DBSubnetGroup", cluster(), "restored (cluster)", "AWS::Neptune::DBCluster"),
+        database_case("AWS::RDS::DBSubnetGroup", database("available"), "restored (instance)", "AWS::RDS::DBInstance"),
+        database_case("AWS::DocDB::DBSubnetGroup", cluster(), "restored (cluster)", "AWS::DocDB::DBCluster"),
+        database_case("AWS::Neptune::DBSubnetGroup", cluster(), "restored (cluster)", "AWS::Neptune::DBCluster"),
         Case {
             resource_type: "AWS::ElastiCache::SubnetGroup",
             id: "private",

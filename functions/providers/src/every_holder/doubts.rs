@@ -23,13 +23,13 @@ fn with(case: &Case, (operation, answer): (&str, String)) -> Script {
 #[tokio::test]
 async fn being_listed_by_acm_is_no_proof() {
     let case = case("AWS::CertificateManager::Certificate");
-    let of_balancer = || with(&case, cases::users_of_certificate(BALANCER));
+    let balancer_script = || with(&case, cases::users_of_certificate(BALANCER));
     for aws in [
         case.aws().refusing("GetDistribution", 404, "NoSuchDistribution", "no"),
         with(&case, cases::distribution("another", true, "Deployed")),
         with(&case, cases::distribution(CERTIFICATE, false, "InProgress")),
-        of_balancer().refusing("DescribeListeners", 400, "LoadBalancerNotFound", "no"),
-        of_balancer(),
+        balancer_script().refusing("DescribeListeners", 400, "LoadBalancerNotFound", "no"),
+        balancer_script(),
     ] {
         assert_eq!(said(&bench(&case), &aws).await, Said::Warns);
     }
@@ -138,9 +138,9 @@ async fn only_a_rule_in_the_same_vpc_refuses() {
 #[tokio::test]
 async fn a_group_that_the_run_deletes_later_removes_no_rule() {
     let names = |group: &str| json!({ "SecurityGroupIngress": [{ "SourceSecurityGroupId": group }] });
-    for (of_other, expected) in [(json!({}), Said::Refuses), (names("sg-1"), Said::Nothing)] {
+    for (other_properties, expected) in [(json!({}), Said::Refuses), (names("sg-1"), Said::Nothing)] {
         let mut bench = Bench::new(GROUP, "sg-1", names("sg-db"));
-        bench.inventory.add_row(GROUP, "sg-db", &of_other, Course::Goes);
+        bench.inventory.add_row(GROUP, "sg-db", &other_properties, Course::Goes);
         assert_eq!(said(&bench, &case(GROUP).aws()).await, expected);
     }
 }

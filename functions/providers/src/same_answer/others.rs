@@ -1,4 +1,4 @@
-//! What refuses a delete besides the things that a stack could record in a container.
+//! What refuses a delete in addition to the things that a stack could record in a container.
 
 use ebb_model::Code;
 use serde_json::{Value, json};

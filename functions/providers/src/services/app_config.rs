@@ -36,7 +36,8 @@ pub(crate) fn set_protection(_: &Resource, _: &Cx<'_>, _: Option<&str>) -> impl 
 /// The IDs of the application, and of the environment or the profile in it.
 pub(super) fn ids(r: &Resource) -> Result<(&str, &str)> {
     let id = unmasked_id(r)?;
-    let (application, id) = id.split_once('|').map_or_else(|| required(r, "ApplicationId").map(|of| (of, id)), Ok)?;
+    let (application, id) =
+        id.split_once('|').map_or_else(|| required(r, "ApplicationId").map(|application| (application, id)), Ok)?;
     check_id(fits_path(application) && fits_path(id), "an ID, alone or after its application's")?;
     Ok((application, id))
 }

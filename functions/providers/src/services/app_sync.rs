@@ -34,7 +34,9 @@ fn parts<'r, const N: usize>(
 fn in_arn<'a>(resource: &'a str, kinds: &[&[&str]]) -> Option<Vec<&'a str>> {
     let segments: Vec<&str> = resource.split('/').collect();
     let (pairs, rest) = segments.as_chunks::<2>();
-    let fits = rest.is_empty() && pairs.len() == kinds.len() && pairs.iter().zip(kinds).all(|([kind, _], of)| of.contains(kind));
+    let fits = rest.is_empty()
+        && pairs.len() == kinds.len()
+        && pairs.iter().zip(kinds).all(|([kind, _], allowed)| allowed.contains(kind));
     fits.then(|| pairs.iter().map(|[_, value]| *value).collect())
 }
 

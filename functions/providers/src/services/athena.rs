@@ -31,7 +31,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(Vec::from_iter(foreign(r, limit, cx).await?.map(blocker)))
 }
 
-/// What the workgroup has besides the stack's own `limit` queries and statements.
+/// What the workgroup has in addition to the stack's own `limit` queries and statements.
 async fn foreign(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<Option<&'static str>> {
     let (athena, name) = (cx.aws.athena(), name_of(r, "workgroup/", cx)?);
     if !athena.list_query_executions().work_group(name).send().await?.query_execution_ids().is_empty() {

@@ -36,8 +36,8 @@ pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result
 }
 
 async fn has_image(instance: &str, cx: &Cx<'_>) -> Result<bool> {
-    let of_instance = Filter::builder().name("source-instance-id").values(instance).build();
-    let call = cx.aws.ec2().describe_images().owners("self").include_disabled(true).filters(of_instance);
+    let instance_filter = Filter::builder().name("source-instance-id").values(instance).build();
+    let call = cx.aws.ec2().describe_images().owners("self").include_disabled(true).filters(instance_filter);
     Ok(call.into_paginator().items().send().try_next().await?.is_some())
 }
 
@@ -65,7 +65,7 @@ async fn are_listed(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool>
 fn is_copy_of(copy: &ListedItem, r: &Resource, counted: Counted) -> bool {
     match r.unique_id().zip(copy.source_id.as_deref()) {
         _ if copy.is_automatic && counted == Counted::Lasting => false,
-        Some((own, of)) if own == of || counted == Counted::Lasting => own == of,
+        Some((own, source_id)) if own == source_id || counted == Counted::Lasting => own == source_id,
         _ => copy.source.as_deref().is_none_or(|source| has_name(r, source)),
     }
 }

@@ -109,7 +109,7 @@ fn owner_tag(cluster: &str) -> String {
 }
 
 fn tag<'t>(tags: &'t [(String, String)], key: &str) -> Option<&'t str> {
-    tags.iter().find(|(of, _)| of == key).map(|(_, value)| value.as_str())
+    tags.iter().find(|(tag_key, _)| tag_key == key).map(|(_, value)| value.as_str())
 }
 
 fn ec2_tags(tags: &[aws_sdk_ec2::types::Tag]) -> Tags {

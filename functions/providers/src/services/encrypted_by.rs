@@ -141,8 +141,8 @@ async fn add_makers(found: &mut [Encrypted], cx: &Cx<'_>) -> Result<()> {
         }
     }
     for volume in found {
-        let of_it = instance_of(volume).and_then(|id| makers.get(id)).cloned();
-        volume.deleted_with.extend(of_it.unwrap_or_default());
+        let instance_makers = instance_of(volume).and_then(|id| makers.get(id)).cloned();
+        volume.deleted_with.extend(instance_makers.unwrap_or_default());
     }
     Ok(())
 }

@@ -143,11 +143,11 @@ async fn holders<'a>(bus: &str, rules: &[Rule], cx: &Cx<'_>) -> Blockers<'a> {
 
 /// The name of a recorded rule, if its ID says that it is on this bus.
 fn rule_on<'r>(bus: &str, id: &'r str) -> Option<&'r str> {
-    let (of, rule) = match Arn::parse(id) {
+    let (recorded_bus, rule) = match Arn::parse(id) {
         Some(arn) if !id.contains('|') => arn.resource.strip_prefix("rule/")?.rsplit_once('/')?,
         _ => id.split_once('|')?,
     };
-    (bus_name(of) == bus).then_some(rule)
+    (bus_name(recorded_bus) == bus).then_some(rule)
 }
 
 /// AWS deletes a managed rule with the resource for which it has made it. Only the rule of an archive has that resource's name.

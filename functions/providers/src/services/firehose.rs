@@ -46,8 +46,8 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 /// Without the key, Firehose cannot retire its grant on it. A forced delete does not need that.
 fn is_key_error(found: &DeliveryStreamDescription) -> bool {
     use Failure::{DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed};
-    let of_key = [DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed];
-    found.failure_description().is_some_and(|failure| of_key.contains(failure.r#type()))
+    let key_failures = [DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed];
+    found.failure_description().is_some_and(|failure| key_failures.contains(failure.r#type()))
 }
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! What cdkd makes besides the resources of a template: the signal receiver, and Cloud Control requests that it stopped waiting for.
+//! What cdkd makes in addition to the resources of a template: the signal receiver, and Cloud Control requests that it stopped
+//! waiting for.
 
 use aws_sdk_cloudcontrol::types::{HandlerErrorCode, OperationStatus};
 use aws_sdk_cloudformation::types::{Stack, StackStatus};

@@ -60,7 +60,7 @@ pub(crate) async fn group_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Block
     let key_of = |id: &str| {
         let mut path = id.rsplit('/');
         let name = path.next()?;
-        path.next().is_none_or(|of| of == group).then(|| name.to_owned())
+        path.next().is_none_or(|recorded_group| recorded_group == group).then(|| name.to_owned())
     };
     let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
     let mut schedules = cx.aws.scheduler().list_schedules().group_name(group).into_paginator().items().send();

@@ -105,8 +105,8 @@ pub(super) fn arn_of(r: &Resource, cx: &Cx<'_>) -> Option<String> {
         return Some(id.to_owned());
     }
     // The ID of a security group can also be its name.
-    let of_ec2 = OF_EC2.iter().find(|(name, _)| r.resource_type.strip_prefix("AWS::EC2::") == Some(name));
-    if let Some((_, kind)) = of_ec2.filter(|(name, _)| *name != "SecurityGroup" || id.starts_with("sg-")) {
+    let ec2_type = OF_EC2.iter().find(|(name, _)| r.resource_type.strip_prefix("AWS::EC2::") == Some(name));
+    if let Some((_, kind)) = ec2_type.filter(|(name, _)| *name != "SecurityGroup" || id.starts_with("sg-")) {
         return made("ec2", &format!("{kind}/"));
     }
     match r.resource_type.as_str() {

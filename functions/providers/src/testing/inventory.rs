@@ -10,7 +10,7 @@ pub(crate) struct TestInventory {
     recorded: Vec<Recorded>,
     rows: Vec<Row>,
     /// The IDs that the stack `Other` records.
-    pub(crate) of_other: Vec<String>,
+    pub(crate) other_stack_ids: Vec<String>,
     pub(crate) left_behind: Vec<Identity>,
     pub(crate) blocked: Vec<Identity>,
 }
@@ -47,7 +47,7 @@ impl Inventory for TestInventory {
     }
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {
-        Ok(self.of_other.contains(&identity.physical_id).then(|| "Other".to_owned()))
+        Ok(self.other_stack_ids.contains(&identity.physical_id).then(|| "Other".to_owned()))
     }
 
     fn is_guarded(&self, _: &str, tags: &[(String, String)]) -> bool {

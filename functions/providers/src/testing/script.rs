@@ -287,8 +287,8 @@ impl HttpConnector for Script {
             shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
             shared.headers.extend(request.headers().iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
             let is_next = shared.calls.front().is_some_and(|call| call.wants.iter().all(|want| text.contains(want.as_str())));
-            let of_operation = if is_next { None } else { self.for_operation(&request, &body) };
-            of_operation.or_else(|| shared.calls.pop_front())
+            let operation_call = if is_next { None } else { self.for_operation(&request, &body) };
+            operation_call.or_else(|| shared.calls.pop_front())
         };
         let failure = || self.fails.as_ref().and_then(|(code, message)| failure(&request, code, message));
         let nothing = || self.answers_nothing.then(|| success(&request, &body, "")).flatten();

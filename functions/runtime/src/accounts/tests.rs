@@ -202,13 +202,13 @@ async fn clients_with_the_functions_role_are_cached_and_those_with_a_target_role
     let missing = || answer(404, "<Error><Code>NoSuchKey</Code></Error>");
     let (accounts, replay) = accounts([answer(200, assumed), missing(), missing()]);
     let target = Target { role_arn: "arn:aws:iam::210987654321:role/ebb-target".into(), external_id: None };
-    let of_target = accounts.bucket(&Run { target: Some(target), ..run() }).await.unwrap();
+    let target_bucket = accounts.bucket(&Run { target: Some(target), ..run() }).await.unwrap();
     assert!(accounts.clients.lock().await.is_empty());
     let own = accounts.bucket(&run()).await.unwrap();
     accounts.bucket(&Run { run_id: "another".into(), ..run() }).await.unwrap();
     accounts.bucket(&Run { bucket_region: "us-east-1".into(), ..run() }).await.unwrap();
     assert_eq!(accounts.clients.lock().await.len(), 2);
-    for bucket in [of_target, own] {
+    for bucket in [target_bucket, own] {
         assert!(bucket.get("k").await.unwrap().is_none());
     }
     let signers: Vec<bool> = replay.sent()[1..].iter().map(|s| s.header("authorization").unwrap().contains("ASIA1")).collect();

@@ -23,8 +23,8 @@ use crate::survey::first_deployment::FirstDeployment;
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &PlannerDeps) -> Result<CheckAnswer> {
     let (bucket, clock) = (deps.services.accounts.bucket(run).await?, &*deps.services.clock);
     // From another account, `ebb doctor` checks the role with such a dry run.
-    let of_role = extended_rights::advice_for_role(run, deps).await;
-    retry_transient(clock, || answer(&*bucket, clock, run, request, of_role.clone())).await
+    let role_advice = extended_rights::advice_for_role(run, deps).await;
+    retry_transient(clock, || answer(&*bucket, clock, run, request, role_advice.clone())).await
 }
 
 async fn answer(
@@ -32,7 +32,7 @@ async fn answer(
     clock: &dyn Clock,
     run: &Run,
     request: &Request,
-    of_role: Option<String>,
+    role_advice: Option<String>,
 ) -> Result<CheckAnswer> {
     // The locks first: a deployment writes its state before it releases its lock.
     let (deployments, deletion) = tokio::join!(deployments(bucket, clock, run), last_deletion(bucket, run));
@@ -56,7 +56,7 @@ async fn answer(
     refuse_nested(bucket, run, &other_regions).await?;
     let warning = if request.prefix.is_some() { None } else { refuse_marked(bucket, run).await? };
     let elsewhere = other_regions.iter().map(|region| format!("the stack still has a state in {}", text::ascii(region)));
-    let warnings = Vec::from_iter(elsewhere.chain(warning).chain(of_role));
+    let warnings = Vec::from_iter(elsewhere.chain(warning).chain(role_advice));
     let when = deletion.map_or_else(|| "Ebb has no record of deleting it".to_owned(), |deletion| deletion.to_string());
     tracing::info!(stack = %run.stack, region = %run.region, "stack is gone");
     Ok(CheckAnswer::succeed(&RunOutput {

@@ -100,8 +100,8 @@ async fn refuse_scheduled_confirmations(request: &Request, input: &str, executio
     }
     // A person can copy the input of a scheduled run in the console, and add a confirmation.
     let schedule = origin::that_started(input, Starts::Teardown, deps).await?;
-    let of_schedule = schedule.and_then(|schedule| Request::parse(&schedule.definition.input).ok());
-    if of_schedule.is_some_and(|it| it.confirm_resources == request.confirm_resources) { Err(refusal) } else { Ok(()) }
+    let scheduled = schedule.and_then(|schedule| Request::parse(&schedule.definition.input).ok());
+    if scheduled.is_some_and(|it| it.confirm_resources == request.confirm_resources) { Err(refusal) } else { Ok(()) }
 }
 
 /// The answer if no region has what the request would delete. The stack can still have the data that it retains.
@@ -124,7 +124,7 @@ async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) 
         && let Ok(bucket) = deps.services.accounts.bucket(run).await
         && let Some(warning) = crate::finish::forecast::lock_warning(&*bucket, &*deps.services.clock, run).await
     {
-        output.locked = output.locked.or(warning.of_other.map(Box::new));
+        output.locked = output.locked.or(warning.other_stack.map(Box::new));
         output.warnings.push(Warning::new(WarningKind::Locked, &warning.text));
         output.warning_kinds.insert(WarningKind::Locked, warning.text);
     }
@@ -199,7 +199,8 @@ async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) 
     }
 }
 
-/// Reads what the plan of a dry run needs besides the states. The bucket remembers the list of leftovers for the step that asks for it.
+/// Reads what the plan of a dry run needs in addition to the states. The bucket remembers the list of leftovers for the step that
+/// asks for it.
 async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Life> {
     let list = run.key().leftovers();
     let (life, _) = tokio::join!(Life::read(bucket, run), bucket.get(&list));

@@ -1,4 +1,5 @@
-//! Writes the run as cdkd's deployment events, so that `cdkd events` shows it beside the deployments. Failures are warnings.
+//! Writes the run as cdkd's deployment events, so that `cdkd events` shows it together with the deployments. Failures are
+//! warnings.
 
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::id::nesting;
@@ -146,8 +147,8 @@ mod tests {
         let row = record.resources.get_mut("S/Queue").unwrap();
         (row.status, row.ended_at) = (Status::InFlight, 0);
         let all = lines(&record);
-        let of: Vec<&Value> = all.iter().filter(|e| e["logicalId"] == "Queue").map(|e| &e["eventType"]).collect();
-        assert_eq!(of, ["RESOURCE_STARTED"]);
+        let event_types: Vec<&Value> = all.iter().filter(|e| e["logicalId"] == "Queue").map(|e| &e["eventType"]).collect();
+        assert_eq!(event_types, ["RESOURCE_STARTED"]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -21,7 +21,7 @@ pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<
 pub(crate) struct LockWarning {
     pub text: String,
     /// Set if it is the lock of a nested stack or of a parent.
-    pub of_other: Option<Locked>,
+    pub other_stack: Option<Locked>,
 }
 
 /// Several stacks start only if none is locked, so a lock that Ebb cannot read counts, too.
@@ -29,13 +29,14 @@ pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &R
     match lock::in_the_way(bucket, clock, run).await {
         Ok(None) => None,
         Ok(Some((key, contention))) => {
-            let of_other = (key.stack != run.stack).then(|| Locked { stack: text::brief(&key.stack, 255), ..Locked::default() });
-            Some(LockWarning { text: contention.warning(run, &key), of_other })
+            let other_stack =
+                (key.stack != run.stack).then(|| Locked { stack: text::brief(&key.stack, 255), ..Locked::default() });
+            Some(LockWarning { text: contention.warning(run, &key), other_stack })
         }
         Err(error) => {
             let why = if error.kind == BucketErrorKind::Denied { LockError::Denied.to_string() } else { error.to_string() };
             let text = text::display(&format!("the stack may be locked, because Ebb could not read its locks: {why}"));
-            Some(LockWarning { text, of_other: None })
+            Some(LockWarning { text, other_stack: None })
         }
     }
 }

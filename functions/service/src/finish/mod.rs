@@ -294,14 +294,14 @@ impl<'a> Finisher<'a> {
                 digests.removed = false;
             }
             // Before the list: the next run would not know which marks name an entry that has left it.
-            let of_leftovers = left::settle_leftovers(self.bucket, self.clock, &record, settled.problem.is_none()).await;
+            let leftover_warnings = left::settle_leftovers(self.bucket, self.clock, &record, settled.problem.is_none()).await;
             // Otherwise the list was written before the state was deleted.
             let listed = match settled.problem.is_some() || !left::ends_stack(&record) {
                 true => left::write_list(self.bucket, self.clock, &record).await,
                 false => Vec::new(),
             };
             let rows = left::prune_rows(&patient, &record).await;
-            record.warn_all(Caution::General, [settled.warnings, of_leftovers, listed, rows, responses].concat());
+            record.warn_all(Caution::General, [settled.warnings, leftover_warnings, listed, rows, responses].concat());
             record.warn_all(Caution::General, results);
             record.warn_all(Caution::LeftExposed, unprotected::warnings(&record));
             if let Some(run_error) = settled.not_written {
@@ -443,7 +443,7 @@ impl<'a> Finisher<'a> {
         let files = report_files::write(self.bucket, &record, prospect.forecast.as_ref(), self.defaults).await;
         log_end(&record, repeated);
         let mut answer = output::finish_answer(&record, files, prospect.forecast.as_ref());
-        if let Some(locked) = prospect.lock_warning.and_then(|warning| warning.of_other) {
+        if let Some(locked) = prospect.lock_warning.and_then(|warning| warning.other_stack) {
             answer.output["locked"] = serde_json::json!(locked);
         }
         answer

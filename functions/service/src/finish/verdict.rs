@@ -194,13 +194,13 @@ mod tests {
 
     #[test]
     fn the_error_of_the_state_machine_keeps_its_name_and_message() {
-        let of = |error, cause| reported(error, cause).run_error();
-        assert_eq!(of("LockLost", Some(r#"{"message":"held by jo"}"#)), RunResult::LockLost.because("held by jo"));
-        assert_eq!(of("LockLost", None).message, RunResult::LockLost.meaning());
-        assert_eq!(of("States.Timeout", Some("sub\nmachine")), RunResult::Error.because("States.Timeout: sub machine"));
-        assert_eq!(of("Weird", Some("{}")), RunResult::Error.because("Weird"));
+        let error_of = |error, cause| reported(error, cause).run_error();
+        assert_eq!(error_of("LockLost", Some(r#"{"message":"held by jo"}"#)), RunResult::LockLost.because("held by jo"));
+        assert_eq!(error_of("LockLost", None).message, RunResult::LockLost.meaning());
+        assert_eq!(error_of("States.Timeout", Some("sub\nmachine")), RunResult::Error.because("States.Timeout: sub machine"));
+        assert_eq!(error_of("Weird", Some("{}")), RunResult::Error.because("Weird"));
         // The name of a success is not an error.
-        assert_eq!(of("Deleted", None).run_result, RunResult::Error);
+        assert_eq!(error_of("Deleted", None).run_result, RunResult::Error);
         assert_eq!(ReportedError::new(Some(String::new()), None), None);
     }
 

@@ -27,7 +27,7 @@ const MOST_CANDIDATES: usize = 500;
 /// Of how many unfinished teardowns Ebb reads the records. About what the others have deleted, it asks AWS.
 const MOST_TEARDOWNS: usize = 5;
 
-/// What the survey has read besides the states that the run deletes.
+/// What the survey has read in addition to the states that the run deletes.
 #[derive(Default)]
 pub(super) struct Surveyed {
     pub(super) inside: Inside,
@@ -175,14 +175,16 @@ async fn drop_settled(at: Neighbourhood<'_>, runs: &[PastRun], candidates: &mut 
     }
     // A nested stack that was torn down alone has a list of its own.
     let root = root_of(&at.run.stack);
-    let lists =
-        at.index.leftovers.among(at.bucket, &at.run.prefix, root, |of| root_of(&of.stack) == root && of.region == at.run.region);
+    let lists = at
+        .index
+        .leftovers
+        .among(at.bucket, &at.run.prefix, root, |listed| root_of(&listed.stack) == root && listed.region == at.run.region);
     let lists = match lists.await {
         Err(error) if error.kind == ebb_model::BucketErrorKind::Denied => Vec::new(),
         lists => lists?,
     };
-    for of in lists {
-        match of.list {
+    for stack_list in lists {
+        match stack_list.list {
             Ok(list) => candidates.retain(|seen| !is_settled_in_list(seen, &list)),
             Err(error) if error.can_pass() => return Err(error.into()),
             Err(_) => {}

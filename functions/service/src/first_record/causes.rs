@@ -1,4 +1,4 @@
-//! Reads what [`Causes`] needs besides the survey, and applies it to a first record.
+//! Reads what [`Causes`] needs in addition to the survey, and applies it to a first record.
 
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::retention::causes::Causes;
@@ -17,8 +17,8 @@ pub(super) async fn apply(
     gone: &Gone,
     unwritten: KeyHolders,
 ) -> Result<Vec<String>> {
-    let of_keys = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
-    let (bucket_key, mut marked) = tokio::try_join!(bucket_key::read(bucket, graph), of_keys)?;
+    let key_needs = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
+    let (bucket_key, mut marked) = tokio::try_join!(bucket_key::read(bucket, graph), key_needs)?;
     marked.extend_from_slice(surveyed.marked);
     Ok(Causes { marked: &marked, bucket_key, ..surveyed }.apply(record, graph))
 }

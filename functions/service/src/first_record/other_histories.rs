@@ -27,10 +27,10 @@ pub(super) async fn read(
     if keys.is_empty() {
         return Ok((found, None));
     }
-    let of_leftovers;
+    let all_states;
     let states = if at.run.is_of_leftovers() {
-        of_leftovers = at.states().await?;
-        &of_leftovers.states
+        all_states = at.states().await?;
+        &all_states.states
     } else {
         states
     };

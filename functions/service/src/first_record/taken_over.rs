@@ -20,10 +20,10 @@ pub(super) async fn find(
 ) -> Result<Suspects> {
     let mut buckets: Vec<&Node> = graph.nodes().iter().filter(|node| has_chosen_name(&node.row)).collect();
     buckets.retain(|node| !neighbours.retained_before.contains(&node.id));
-    let of_all_lives;
+    let all_events;
     let events = if at.run.is_of_leftovers() && !buckets.is_empty() {
-        of_all_lives = Events::after(at.bucket, &at.run.key().sibling(root_of(&at.run.stack)), "").await?;
-        &of_all_lives
+        all_events = Events::after(at.bucket, &at.run.key().sibling(root_of(&at.run.stack)), "").await?;
+        &all_events
     } else {
         events
     };

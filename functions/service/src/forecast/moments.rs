@@ -86,21 +86,26 @@ impl Rehearsal<'_> {
 
     async fn dues_of_lists(&self, select: &Select) -> Result<Vec<Due>> {
         let lists = self.index.leftovers.all(&self.bucket, self.prefix).await?;
-        let stacks: Vec<&StackRef> = lists.iter().map(|of| &of.stack).collect();
+        let stacks: Vec<&StackRef> = lists.iter().map(|stack_list| &stack_list.stack).collect();
         let stacks: BTreeSet<&StackRef> = named(select, &stacks).into_iter().collect();
         let age = select.older_than.unwrap_or(0).saturating_mul(1000);
-        let reads: Vec<_> = lists.iter().filter(|of| stacks.contains(&of.stack)).map(|of| self.dues_of_list(of, age)).collect();
+        let reads: Vec<_> = lists
+            .iter()
+            .filter(|stack_list| stacks.contains(&stack_list.stack))
+            .map(|stack_list| self.dues_of_list(stack_list, age))
+            .collect();
         Ok(try_at_once(reads).await?.concat())
     }
 
     /// An age counts from the teardown, from the end of a use, from a failed push, and from the day on which cdkd retained the resource again.
-    async fn dues_of_list(&self, of: &leftovers::StackList, age: Millis) -> Result<Vec<Due>> {
-        let (Ok(list), mut dues) = (&of.list, Vec::new()) else { return Ok(Vec::new()) };
+    async fn dues_of_list(&self, stack_list: &leftovers::StackList, age: Millis) -> Result<Vec<Due>> {
+        let (Ok(list), mut dues) = (&stack_list.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {
-            let file = adoptable::read(&self.bucket, &self.key(&of.stack).sibling(entry.origin().0)).await?.unwrap_or_default();
+            let file =
+                adoptable::read(&self.bucket, &self.key(&stack_list.stack).sibling(entry.origin().0)).await?.unwrap_or_default();
             let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
             for since in [Some(entry.left_at), Some(entry.last_wanted()), retained_at].into_iter().flatten() {
-                let subject = Subject { stack: of.stack.clone(), entry: Some(entry.key()) };
+                let subject = Subject { stack: stack_list.stack.clone(), entry: Some(entry.key()) };
                 dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1), last_push_at: None });
             }
         }

@@ -94,7 +94,7 @@ impl<'a> Rehearsal<'a> {
         only: Option<&BTreeSet<StackRef>>,
     ) -> Self {
         let Forecaster { services, guardrails, index } = *forecaster;
-        let key_of_list = |of: &StackRef| StackKey::new(prefix, &of.stack, &of.region).leftovers();
+        let key_of_list = |stack: &StackRef| StackKey::new(prefix, &stack.stack, &stack.region).leftovers();
         let lists = only.map(|stacks| Arc::new(SomeLists::with_keys(stacks.iter().map(key_of_list).collect())));
         let bucket = Overlay::new(Arc::new(Snapshot::new(bucket, index, prefix, objects, lists.clone())));
         Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new(), lists }
@@ -168,13 +168,13 @@ impl<'a> Rehearsal<'a> {
         Ok(round)
     }
 
-    fn add_leftovers(&mut self, stack: &StackRef, of_list: &RehearsedFate, fates: &LeftoverFates, round: &mut Round) {
+    fn add_leftovers(&mut self, stack: &StackRef, list_fate: &RehearsedFate, fates: &LeftoverFates, round: &mut Round) {
         for (key, fate) in fates {
             let subject = Subject { stack: stack.clone(), entry: Some(key.clone()) };
             let verdict = match fate.clone() {
                 LeftoverFate::Deleted { leaves_copy } => {
                     self.with_copies.extend(leaves_copy.then(|| subject.clone()));
-                    of_list.clone()
+                    list_fate.clone()
                 }
                 LeftoverFate::Deferred => RehearsedFate::Excluded {
                     why: "its run reaches MaxResources".to_owned(),
@@ -194,10 +194,10 @@ impl<'a> Rehearsal<'a> {
             // The real index must not forget what still exists.
             self.index = Arc::new(self.index.fork());
         }
-        for of_stack in subjects.chunk_by(|one, next| one.stack == next.stack) {
-            match &of_stack[0] {
+        for stack_subjects in subjects.chunk_by(|one, next| one.stack == next.stack) {
+            match &stack_subjects[0] {
                 Subject { stack, entry: None } => self.remove_stack(stack).await?,
-                Subject { stack, .. } => self.remove_leftovers(stack, of_stack).await?,
+                Subject { stack, .. } => self.remove_leftovers(stack, stack_subjects).await?,
             }
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! Reads what the guardrails need to know besides the states.
+//! Reads what the guardrails need to know in addition to the states.
 
 pub(crate) mod extended_rights;
 pub(crate) mod protected;

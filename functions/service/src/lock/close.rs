@@ -71,8 +71,8 @@ mod tests {
             let checks = close(&fixture.run, &fixture.deps).await.unwrap().checks;
             checks.into_iter().map(|task| (task.id, task.step, task.mode, task.callback_context)).collect::<Vec<_>>()
         };
-        let of = |id: &str, context| (id.to_owned(), record.step, TaskMode::CheckExists, context);
-        assert_eq!(checks(&record).await, [of("S/B", Default::default()), of("S/C", json!({"token": "t"}).into())]);
+        let check_of = |id: &str, context| (id.to_owned(), record.step, TaskMode::CheckExists, context);
+        assert_eq!(checks(&record).await, [check_of("S/B", Default::default()), check_of("S/C", json!({"token": "t"}).into())]);
         record.ended = Some(Ended { result: RunResult::Interrupted, at: T, message: None });
         assert_eq!(checks(&record).await, []);
     }

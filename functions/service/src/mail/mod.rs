@@ -125,9 +125,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn only_the_dry_run_of_a_sweep_goes_without_a_mail() {
-        let (fixture, of_sweep) = (Fixture::new(), ARN.replace("nightly-7", "dry-run-20260815T093012123Z-1a2b3c4d-0.2-S"));
+        let (fixture, child_arn) = (Fixture::new(), ARN.replace("nightly-7", "dry-run-20260815T093012123Z-1a2b3c4d-0.2-S"));
         let (dry_run, teardown) = (json!({"stack": "S", "dryRun": true}), json!({"stack": "S", "confirm": "S"}));
-        for (arn, input, skips_mail) in [(&*of_sweep, &dry_run, true), (&*of_sweep, &teardown, false), (ARN, &dry_run, false)] {
+        for (arn, input, skips_mail) in [(&*child_arn, &dry_run, true), (&*child_arn, &teardown, false), (ARN, &dry_run, false)] {
             let end = End { status: "ABORTED".into(), output: None, error: None, cause: None };
             fixture.executes(Some(Execution { input: input.to_string(), ..execution(Some(end)) }));
             assert_eq!(

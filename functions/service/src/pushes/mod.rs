@@ -71,9 +71,9 @@ impl PushReader<'_> {
         for (needed, push) in unfinished {
             for user in users.all_of(needed) {
                 if let Ok(facts) = &mut trees[user].facts
-                    && facts.pushes.of_needed.as_ref().is_none_or(|known| known.started_at < push.started_at)
+                    && facts.pushes.needed_stack.as_ref().is_none_or(|known| known.started_at < push.started_at)
                 {
-                    facts.pushes.of_needed = Some(push.clone());
+                    facts.pushes.needed_stack = Some(push.clone());
                 }
             }
         }

@@ -92,7 +92,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     if start.notice > 0 {
         lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
     }
-    let of = leftovers::words_before_count(&start.sweep.options);
+    let before_count = leftovers::words_before_count(&start.sweep.options);
     if start.sweep.dry_run {
         lines.push("It starts a dry run, which deletes nothing.".to_owned());
         preview.deletes.clear();
@@ -101,10 +101,10 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     } else if preview.deletes.is_empty() && may_delete_more {
         lines.push(format!("It {MAY_DELETE_MORE}."));
     } else if preview.deletes.is_empty() {
-        lines.push(format!("If nothing changes until then, it chooses {of}no stack."));
+        lines.push(format!("If nothing changes until then, it chooses {before_count}no stack."));
     } else {
         let heading = lines.len();
-        lines.push(format!("If nothing changes until then, it chooses {of}{}:", count(preview.deletes.len(), "stack")));
+        lines.push(format!("If nothing changes until then, it chooses {before_count}{}:", count(preview.deletes.len(), "stack")));
         let width = preview.deletes.iter().map(|one| one.stack.chars().count()).max().unwrap_or(0);
         lines.extend(preview.deletes.iter().take(MAX_LINES).map(|one| line(one, width, at)));
         lines.extend((preview.deletes.len() > MAX_LINES).then(|| format!("  and {} more", preview.deletes.len() - MAX_LINES)));

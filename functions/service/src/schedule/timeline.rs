@@ -269,7 +269,13 @@ impl<'a> Timeline<'a> {
         Ok(())
     }
 
-    fn record(&mut self, Round { verdicts, refusal: of_round, .. }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
+    fn record(
+        &mut self,
+        Round { verdicts, refusal: round_refusal, .. }: Round,
+        at: Millis,
+        start: &Start,
+        track: &mut Track<'_>,
+    ) {
         let (name, is_first) = (&track.name, at == track.first);
         let nothing = |why: &str| match is_first {
             true => format!("the next start of the schedule {name} deletes nothing: {why}"),
@@ -281,13 +287,13 @@ impl<'a> Timeline<'a> {
             return track.dues.clear();
         }
         if track.refusal.is_none()
-            && let Some(refusal) = of_round.as_ref()
+            && let Some(refusal) = round_refusal.as_ref()
         {
             let fix = "`ebb schedule show` prints the command that replaces the schedule";
             track.refusal = Some(format!("{}. {fix}", nothing(&refusal.message)));
             self.fates.notes.extend(track.refusal.clone());
         }
-        let refusal = if of_round.is_some() { track.refusal.as_ref() } else { None };
+        let refusal = if round_refusal.is_some() { track.refusal.as_ref() } else { None };
         track.dues.retain(|due| match verdicts.get(&due.subject) {
             Some(RehearsedFate::Chosen) => refusal.is_some(),
             None if track.backlog.has(&due.subject.stack) => true,

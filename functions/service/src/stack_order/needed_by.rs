@@ -23,8 +23,9 @@ pub(crate) struct Ties {
 
 /// Adds `neededBy` and `sharesWith` to the output of a dry run that made a plan, or that other stacks refuse.
 pub(crate) async fn add(output: Option<&mut Value>, ties: impl Future<Output = Result<Option<Ties>>>) -> Result<()> {
-    let is_answer =
-        |output: &&mut Value| [RunResult::DryRun, RunResult::ActiveImports].iter().any(|of| output["result"] == of.name());
+    let is_answer = |output: &&mut Value| {
+        [RunResult::DryRun, RunResult::ActiveImports].iter().any(|result| output["result"] == result.name())
+    };
     let Some(output) = output.filter(is_answer) else { return Ok(()) };
     let Some(Ties { needed_by, shares_with }) = ties.await? else { return Ok(()) };
     if !needed_by.is_empty() {

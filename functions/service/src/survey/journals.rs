@@ -62,10 +62,10 @@ pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> 
     }
     let (lists, file) = tokio::join!(at.index.leftovers.all(at.bucket, &at.run.prefix), adoptable::read(at.bucket, &root.key));
     let (mut lists, file) = (lists?, file?);
-    lists.retain(|of| of.stack.region == root.key.region);
+    lists.retain(|stack_list| stack_list.stack.region == root.key.region);
     if root.is_of_journal() {
-        let own = lists.iter().filter(|of| of.stack.stack == root.key.stack);
-        own.map(|of| of.list.clone().map_err(leftovers::unusable)).try_for_each(|list| list.map(drop))?;
+        let own = lists.iter().filter(|stack_list| stack_list.stack.stack == root.key.stack);
+        own.map(|stack_list| stack_list.list.clone().map_err(leftovers::unusable)).try_for_each(|list| list.map(drop))?;
         if file.is_none() {
             let message = "cannot be read, and may name resources of the journal: let Ebb read it, repair it or delete it";
             return Err(RunResult::MalformedState.because(text::display(&format!("{} {message}", root.key.retained()))));
@@ -78,8 +78,8 @@ pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> 
                 && entry.resource_type == *resource_type
                 && is_same_id(resource_type, &entry.physical_id, id)
         };
-        let listed = lists.iter().find(|of| of.list.as_ref().is_ok_and(|list| list.entries.iter().any(is_it)));
-        let by_list = listed.map(|of| text::display(&format!("it is a leftover of {}", of.stack.stack)));
+        let listed = lists.iter().find(|stack_list| stack_list.list.as_ref().is_ok_and(|list| list.entries.iter().any(is_it)));
+        let by_list = listed.map(|stack_list| text::display(&format!("it is a leftover of {}", stack_list.stack.stack)));
         let is_retained = file.as_ref().is_some_and(|file| !file.entries_of(resource_type, id).is_empty());
         let why = by_list.or_else(|| is_retained.then(|| "retained.json names it".to_owned()));
         spared.extend(why.map(|why| (format!("{}/{}", root.key.stack, row.logical_id), why)));

@@ -121,7 +121,7 @@ fn runs_that_count(run: &Run, all: &AllStates) -> RunFiles {
     }
     let living: BTreeSet<&str> = all.states.iter().map(|(_, state)| state.listed.stack.as_str()).collect();
     let mut runs = RunFiles::among(&all.events, &run.prefix);
-    runs.retain(|of| of.stack == run.stack || living.contains(of.stack.as_str()));
+    runs.retain(|stack_run| stack_run.stack == run.stack || living.contains(stack_run.stack.as_str()));
     runs
 }
 

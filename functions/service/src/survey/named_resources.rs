@@ -74,8 +74,8 @@ async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], name
 
 /// Whether the stack has got no resource since that run. If it has, the resource that an ID meant may have another ID now.
 fn is_of_same_resources(earlier: &RunRecord, nodes: &[Node]) -> bool {
-    let mut of_its_stacks = nodes.iter().filter(|node| earlier.stacks.contains_key(&node.stack));
-    earlier.stacks.contains_key(&earlier.run.stack) && of_its_stacks.all(|node| earlier.resources.contains_key(&node.id))
+    let mut its_nodes = nodes.iter().filter(|node| earlier.stacks.contains_key(&node.stack));
+    earlier.stacks.contains_key(&earlier.run.stack) && its_nodes.all(|node| earlier.resources.contains_key(&node.id))
 }
 
 /// A run that has accepted the same ID counts, too, because the record of the run that settled it may be old and deleted.
@@ -101,10 +101,10 @@ fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     };
     let begins = logical_ids.iter().copied().filter(is_meant);
     let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
-    let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
+    let namesakes = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
     let short: Vec<String> = nodes.iter().map(|node| names.short_name(&run.stack, &node.id)).collect();
     let near_name = nearest(&shown(&named.id()), short.iter().map(String::as_str)).first().map(|name| text::display(name));
-    let near_id = of_that_name.min_by_key(|node| node.stack != named.stack).map(name_of);
+    let near_id = namesakes.min_by_key(|node| node.stack != named.stack).map(name_of);
     let hint = match near_name.or(near_id) {
         Some(name) => format!("did you mean {name}?"),
         None if nodes.is_empty() => "it has no resources".to_owned(),

@@ -68,8 +68,8 @@ impl Announcement {
             if sweep.account(n) == account {
                 let selection = bucket.get(&sweep.selection_key(n)).await?.and_then(|object| migrate::selection(&object.body));
                 let list = if location.prefix == prefix { &mut stacks } else { &mut unlisted };
-                let Selection { chosen, origin: of_selection, .. } = selection.unwrap_or_default();
-                origin = origin.or(of_selection);
+                let Selection { chosen, origin: selection_origin, .. } = selection.unwrap_or_default();
+                origin = origin.or(selection_origin);
                 append(list, chosen);
             }
         }

@@ -54,11 +54,11 @@ fn location_of(sweep: &Sweep, location: usize) -> Result<&Location> {
 
 /// The bucket of a location, which `choose` has found.
 async fn bucket_of(deps: &PlannerDeps, sweep: &Sweep, location: usize) -> Result<Arc<dyn Bucket>> {
-    let of = location_of(sweep, location)?;
-    let bucket_location = of.bucket_location.as_ref();
+    let requested = location_of(sweep, location)?;
+    let bucket_location = requested.bucket_location.as_ref();
     let bucket_location =
         bucket_location.ok_or_else(|| RunResult::Error.because(format!("the bucket of location {location} is not known yet")))?;
-    open(deps, sweep, of, bucket_location).await
+    open(deps, sweep, requested, bucket_location).await
 }
 
 pub(crate) async fn open(

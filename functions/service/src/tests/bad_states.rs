@@ -1,4 +1,4 @@
-//! Tests runs beside a state that is too large, in another encoding, hidden by old files, or not given out.
+//! Tests runs while another state is too large, in another encoding, hidden by old files, or not given out.
 
 use ebb_api::payload::CheckNext;
 use ebb_model::BucketErrorKind;

@@ -67,25 +67,26 @@ pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) 
             fixture.bucket.memory.raw_delete(&format!("cdkd/{stack}/{REGION}/state.json"));
         }
         let result = |task: &ebb_engine::Task| {
-            let of = |outcome| TaskResult::new(&task.id, task.step, outcome);
-            let refuses = |reason| of(TaskOutcome::Checked(Preflight::Refuses { reason, message: "no".into() }));
+            let with_outcome = |outcome| TaskResult::new(&task.id, task.step, outcome);
+            let refuses = |reason| with_outcome(TaskOutcome::Checked(Preflight::Refuses { reason, message: "no".into() }));
             match world.protected.contains(&task.id.as_str()) {
                 _ if !task.is_preflight() && world.protected_later == Some(task.id.as_str()) => {
-                    TaskResult { reason: Some(Code::Protected.into()), ..of(TaskOutcome::Checked(Preflight::Clear)) }
+                    TaskResult { reason: Some(Code::Protected.into()), ..with_outcome(TaskOutcome::Checked(Preflight::Clear)) }
                 }
                 is_on
                     if !task.is_preflight()
                         && task.protection_stays
                         && (is_on || world.protected_last == Some(task.id.as_str())) =>
                 {
-                    of(TaskOutcome::Failed).because(Code::NotInPlan, "no")
+                    with_outcome(TaskOutcome::Failed).because(Code::NotInPlan, "no")
                 }
-                _ if !task.is_preflight() => of(TaskOutcome::Deleted),
+                _ if !task.is_preflight() => with_outcome(TaskOutcome::Deleted),
                 _ if world.created.is_some_and(|(id, at)| id == task.id && at > task.deployed_at) => refuses(Code::CreatedAgain),
                 true if !run.options.remove_protection => refuses(Code::Protected),
-                is_on => {
-                    TaskResult { reason: is_on.then(|| Code::Protected.into()), ..of(TaskOutcome::Checked(Preflight::Clear)) }
-                }
+                is_on => TaskResult {
+                    reason: is_on.then(|| Code::Protected.into()),
+                    ..with_outcome(TaskOutcome::Checked(Preflight::Clear))
+                },
             }
         };
         segment.request.results = answer.tasks.iter().map(result).collect();

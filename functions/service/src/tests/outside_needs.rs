@@ -124,8 +124,8 @@ async fn only_what_can_name_a_leftover_makes_a_teardown_read_the_lists_of_other_
 async fn a_password_is_marked_although_ebb_cannot_read_its_state() {
     let secrets =
         json!({"Secret": row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]), "Api": function("api", json!({}))});
-    let of_newer_cdkd = json!({"version": 99, "resources": [secrets["Secret"]]}).to_string();
-    for (unreadable, named) in [(r#"{"version": 11, "resources": ["#, SECRET), (of_newer_cdkd.as_str(), "db")] {
+    let newer_state = json!({"version": 99, "resources": [secrets["Secret"]]}).to_string();
+    for (unreadable, named) in [(r#"{"version": 11, "resources": ["#, SECRET), (newer_state.as_str(), "db")] {
         let fixture = Fixture::new();
         fixture.put("cdkd/Secrets/us-east-1/state.json", unreadable);
         let password = format!("{{{{resolve:secretsmanager:{named}:SecretString:password::}}}}");

@@ -32,8 +32,11 @@ async fn the_answer_names_what_protects_each_stack_and_what_no_longer_does() {
     let before = json!({"DenyStacks": "Prod*,Staging*", "ProtectTag": "env=prod", "AllowStacks": "*", "StateBucket": ""});
     let request = serde_json::from_value(json!({"action": "protected", "before": before})).unwrap();
     let answer = handle(request, &fixture.deps).await.unwrap();
-    let stacks =
-        answer["stacks"].as_array().unwrap().iter().map(|of| json!([of["stack"], of["protectedBy"], of["noLongerProtectedBy"]]));
+    let stacks = answer["stacks"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|row| json!([row["stack"], row["protectedBy"], row["noLongerProtectedBy"]]));
     let expected = json!([
         ["Broken", "a state that Ebb cannot read", null],
         ["Database", "DenyTypes (AWS::RDS::DBCluster)", null],

@@ -159,9 +159,9 @@ async fn the_key_of_a_table_that_only_a_journal_records_stays_until_that_stack_i
         assert_eq!((result(&record), deleted(&record)), (RunResult::Deleted, vec!["Control", "Topic"]), "{stack}");
         assert_eq!(delete_leftovers(&fixture, "Keys").await, [""; 0], "{stack}");
 
-        let mut of_journal = Run { prefix: prefix.to_owned(), ..run_of(stack) };
-        of_journal.options.allow_nested_child = true;
-        assert_eq!(deleted(&tear_down(&fixture, of_journal, &[]).await).len(), 1, "{stack}");
+        let mut journal_run = Run { prefix: prefix.to_owned(), ..run_of(stack) };
+        journal_run.options.allow_nested_child = true;
+        assert_eq!(deleted(&tear_down(&fixture, journal_run, &[]).await).len(), 1, "{stack}");
         assert_eq!(delete_leftovers(&fixture, "Keys").await, [KEY], "{stack}");
     }
 }

@@ -121,7 +121,7 @@ async fn the_lock_is_read_again_between_the_polls() {
         });
     }
     fixture.delete().await;
-    assert!(fixture.store.rules.of_lock.load(Ordering::SeqCst) >= 4);
+    assert!(fixture.store.rules.lock_reads.load(Ordering::SeqCst) >= 4);
 }
 
 /// If the invocation is killed before that, the callback context is lost.
@@ -210,7 +210,7 @@ async fn without_a_delay_the_provider_is_called_again_until_ten_seconds_have_pas
     let result = fixture.delete().await;
     assert_eq!((result.outcome, result.callback_delay_ms), (TaskOutcome::InProgress, Some(0)));
     assert_eq!((fixture.call_count(), fixture.clock.now()), (4, T + 12_000));
-    assert!(fixture.store.rules.of_lock.load(Ordering::SeqCst) >= 2);
+    assert!(fixture.store.rules.lock_reads.load(Ordering::SeqCst) >= 2);
 }
 
 /// If it is not 0, an earlier invocation may still be running.

@@ -88,8 +88,8 @@ impl Provider for FakeProvider {
 /// Counts the reads, and can slow them down or let them fail.
 pub(super) struct Reads {
     clock: VirtualClock,
-    pub(super) of_lock: AtomicU64,
-    pub(super) of_state: AtomicU64,
+    pub(super) lock_reads: AtomicU64,
+    pub(super) state_reads: AtomicU64,
     pub(super) state_bytes: AtomicU64,
     pub(super) state_takes_ms: AtomicU64,
     /// Reads of keys with this ending fail.
@@ -100,8 +100,8 @@ impl Reads {
     fn new(clock: VirtualClock) -> Self {
         Reads {
             clock,
-            of_lock: AtomicU64::new(0),
-            of_state: AtomicU64::new(0),
+            lock_reads: AtomicU64::new(0),
+            state_reads: AtomicU64::new(0),
             state_bytes: AtomicU64::new(0),
             state_takes_ms: AtomicU64::new(0),
             fails: Mutex::new(None),
@@ -122,10 +122,10 @@ impl FaultRules for Reads {
             "the worker writes only its results: {call}"
         );
         if call.key.ends_with("/lock.json") {
-            self.of_lock.fetch_add(1, Ordering::SeqCst);
+            self.lock_reads.fetch_add(1, Ordering::SeqCst);
         }
         if call.key.ends_with("/state.json") {
-            self.of_state.fetch_add(1, Ordering::SeqCst);
+            self.state_reads.fetch_add(1, Ordering::SeqCst);
             self.clock.sleep(Duration::from_millis(self.state_takes_ms.load(Ordering::SeqCst))).await;
         }
         match *self.fails.lock().unwrap() {

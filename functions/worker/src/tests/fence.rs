@@ -80,7 +80,7 @@ async fn after_a_slow_read_of_the_state_the_lock_is_read_again() {
     fixture.store.rules.state_takes_ms.store(8_000, Ordering::SeqCst);
     fixture.will_return(Ok(Progress::DELETED));
     assert_eq!(fixture.delete().await.outcome, TaskOutcome::Deleted);
-    assert_eq!(fixture.store.rules.of_lock.load(Ordering::SeqCst), 2);
+    assert_eq!(fixture.store.rules.lock_reads.load(Ordering::SeqCst), 2);
 }
 
 #[tokio::test(start_paused = true)]
@@ -113,7 +113,7 @@ async fn a_reading_of_the_lock_is_valid_for_ten_seconds() {
         fixture.request.run.key(),
         fixture.request.run.clone(),
     );
-    let reads = || fixture.store.rules.of_lock.load(Ordering::SeqCst);
+    let reads = || fixture.store.rules.lock_reads.load(Ordering::SeqCst);
     assert!(!fence.is_open(), "never read");
     assert!(fence.check().await.is_ok() && fence.is_open());
     fixture.clock.sleep(Duration::from_millis(5_000)).await;

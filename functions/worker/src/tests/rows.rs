@@ -128,7 +128,7 @@ async fn a_preflight_needs_no_lock_and_changes_nothing() {
         fixture.request.run.dry_run = true;
         *fixture.provider.preflight.lock().unwrap() = Some(answer);
         assert_eq!(fixture.delete().await.outcome, TaskOutcome::Checked(found));
-        assert_eq!((fixture.call_count(), fixture.store.rules.of_lock.load(Ordering::SeqCst)), (1, 0));
+        assert_eq!((fixture.call_count(), fixture.store.rules.lock_reads.load(Ordering::SeqCst)), (1, 0));
     }
 }
 

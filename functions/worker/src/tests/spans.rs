@@ -119,6 +119,6 @@ async fn if_the_position_cannot_be_read_the_resource_does_not_count_as_deleted()
         *fixture.store.rules.fails.lock().unwrap() = Some(("/state.json", kind));
         let result = fixture.delete().await;
         assert_eq!((result.outcome, result.reason.as_ref().map(|reason| reason.name())), (TaskOutcome::InProgress, Some(code)));
-        assert_eq!((fixture.call_count(), fixture.store.rules.of_state.load(Ordering::SeqCst)), (0, 1));
+        assert_eq!((fixture.call_count(), fixture.store.rules.state_reads.load(Ordering::SeqCst)), (0, 1));
     }
 }

@@ -16,8 +16,8 @@ pub(super) const KEY: &str = "AWS::KMS::Key";
 pub(super) const LOG_GROUP: &str = "AWS::Logs::LogGroup";
 pub(super) const TABLE: &str = "AWS::DynamoDB::Table";
 
-/// Types whose IDs are unique only beside this property. The account has its log role, so that a setting that another one has
-/// replaced does not exist any more.
+/// Types whose IDs are unique only together with this property. The account has its log role, so that a setting that another one
+/// has replaced does not exist any more.
 const SCOPES: [(&str, &str); 5] = [
     (ACCOUNT_SETTING, "CloudWatchRoleArn"),
     ("AWS::ApiGateway::Stage", "RestApiId"),
@@ -46,7 +46,7 @@ pub struct Id {
 impl Id {
     /// `None` if the properties lack a part of the address.
     pub(super) fn new(resource_type: &str, physical_id: &str, properties: &Map<String, Value>) -> Option<Id> {
-        let scope = match SCOPES.iter().find(|(of, _)| *of == resource_type) {
+        let scope = match SCOPES.iter().find(|(known_type, _)| *known_type == resource_type) {
             Some((_, property)) => {
                 properties.get(*property).or_else(|| properties.get("Users")).or_else(|| properties.get("Groups"))?.to_string()
             }
@@ -100,7 +100,7 @@ pub struct Thing {
 
 impl Thing {
     pub(super) fn from_part(part: &Part, now: Millis) -> Thing {
-        let attribute = UNIQUE_IDS.iter().find(|(of, _)| part.id().is(of)).map(|(_, attribute)| *attribute);
+        let attribute = UNIQUE_IDS.iter().find(|(known_type, _)| part.id().is(known_type)).map(|(_, attribute)| *attribute);
         let unique_id = attribute.and_then(|name| Some((name, part.row["attributes"][name].as_str()?.to_owned())));
         Thing { created_at: now, unique_id, key: part.key().cloned(), properties: part.properties().clone(), ..Thing::default() }
     }
@@ -200,8 +200,8 @@ impl Contents {
 
     /// Takes a snapshot of a database or a table that exists. `None` if its type has no snapshots.
     pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Millis) -> Option<Id> {
-        let of_table = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
-        let snapshot = Id::plain(of_table.or(ebb_catalog::copies::snapshot_of(&database.resource_type))?, name);
+        let backup_type = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
+        let snapshot = Id::plain(backup_type.or(ebb_catalog::copies::snapshot_of(&database.resource_type))?, name);
         let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
         let key = self.things[database].key.clone();
         self.things.insert(
@@ -213,7 +213,7 @@ impl Contents {
 
     pub(super) fn inside(&self, outer: &Id, how: Inside) -> Vec<Id> {
         let is_inside = |id: &Id, thing: &Thing| {
-            let rule = INSIDE.iter().find(|(of, inner, ..)| outer.is(of) && id.resource_type.starts_with(inner));
+            let rule = INSIDE.iter().find(|(outer_type, inner, ..)| outer.is(outer_type) && id.resource_type.starts_with(inner));
             id != outer && rule.is_some_and(|(.., property, found)| *found == how && thing.names(property, outer))
         };
         self.things.iter().filter(|(id, thing)| is_inside(id, thing)).map(|(id, _)| id.clone()).collect()

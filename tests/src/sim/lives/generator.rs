@@ -44,7 +44,7 @@ pub fn run_with_advice(seed: u64) -> Told {
     tell(seed, STEPS / 2, Generator::follow_advice)
 }
 
-/// Tells the first steps of that story. Then a team pushes previews of three stacks beside it, under a nightly sweep by age.
+/// Tells the first steps of that story. Then a team pushes previews of three more stacks, under a nightly sweep by age.
 pub fn run_with_pushes(seed: u64) -> Told {
     tell(seed, STEPS / 6, Generator::push_previews)
 }

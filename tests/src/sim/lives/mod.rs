@@ -19,7 +19,7 @@ pub use provider::AccountProvider;
 pub use saving::{Heard, saving_in};
 pub use story::Story;
 
-/// Whether an object has the rows that Ebb saves of a stack's life. Besides states, only these can have secrets.
+/// Whether an object has the rows that Ebb saves of a stack's life. Except for states, only these can have secrets.
 pub fn has_rows(key: &str) -> bool {
     key.starts_with("ebb/rows/")
 }

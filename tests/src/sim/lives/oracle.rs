@@ -222,9 +222,9 @@ impl Oracle {
         let snapshots: Vec<(&Id, &Id)> = things.iter().filter_map(|(id, thing)| Some((id, thing.copy_of.as_ref()?))).collect();
         for (snapshot, database) in snapshots {
             if !self.known.contains_key(snapshot) {
-                let of_database = &self.known[database];
+                let known_database = &self.known[database];
                 // A snapshot needs only the keys. But one that no list has also keeps the marks of its database from ending.
-                let (needs, named) = (keys_among(&of_database.needs), of_database.named.clone());
+                let (needs, named) = (keys_among(&known_database.needs), known_database.named.clone());
                 self.known.insert(snapshot.clone(), Known { needs, named, may_stay: true, ..Known::default() });
             }
         }

@@ -400,7 +400,7 @@ impl Story {
     /// The keys of all lists of leftovers, saved rows and marks.
     pub fn stored(&self) -> BTreeSet<String> {
         let is_list_or_mark =
-            |key: &String| ["ebb/leftovers/", "ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of));
+            |key: &String| ["ebb/leftovers/", "ebb/needed-keys/", "ebb/retained/"].iter().any(|prefix| key.starts_with(prefix));
         self.sim.bucket.snapshot().into_keys().filter(is_list_or_mark).chain(self.saved_rows()).collect()
     }
 

@@ -123,13 +123,15 @@ pub fn fleet(rng: &Rng, stacks: usize) -> Shape {
     for row in &mut shape.rows {
         row.retained |= shape.promises.ties.iter().any(|tie| tie.id == row.id && tie.how == How::Grants && tie.is_store);
     }
-    for (importer, producer) in imports.iter().flat_map(|(importer, of)| of.iter().map(move |producer| (importer, producer))) {
+    for (importer, producer) in
+        imports.iter().flat_map(|(importer, producers)| producers.iter().map(move |producer| (importer, producer)))
+    {
         let (by, id) = (importer.split('~').next().unwrap_or_default().to_owned(), format!("{producer}/Row0"));
         shape.promises.ties.push(Tie { by, how: How::Needs, id, is_store: false, is_exported: true, is_protected: false });
     }
     let ids = |root: &str| -> Vec<String> {
-        let of = |row: &&Row| row.stack.split('~').next() == Some(root);
-        shape.rows.iter().filter(of).map(|row| row.id.clone()).collect()
+        let is_in_tree = |row: &&Row| row.stack.split('~').next() == Some(root);
+        shape.rows.iter().filter(is_in_tree).map(|row| row.id.clone()).collect()
     };
     let needs: Vec<Vec<String>> =
         shape.rows.iter().map(|row| imports.get(&row.stack).into_iter().flatten().flat_map(|root| ids(root)).collect()).collect();

@@ -262,8 +262,8 @@ fn function(b: &mut Builder<'_>) {
     b.add("Events", "AWS::SNS::Topic", &topic, json!({}), &[]);
     let properties = json!({"Role": role, "Environment": {"Variables": {"EVENTS": topic}}});
     let function = b.function("Api", properties, &[(Link::Uses, "ApiRole"), (Link::Uses, "Events")]);
-    let of = json!({"FunctionName": function_name("Api")});
-    b.add("Version", "AWS::Lambda::Version", &format!("{function}:7"), of, &[(Link::Parent, "Api")]);
+    let version_properties = json!({"FunctionName": function_name("Api")});
+    b.add("Version", "AWS::Lambda::Version", &format!("{function}:7"), version_properties, &[(Link::Parent, "Api")]);
     b.link("Api", Link::Part, "Version");
     if b.rng.chance(500) {
         b.rows["Version"]["deletionPolicy"] = "Retain".into();

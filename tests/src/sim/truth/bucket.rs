@@ -84,14 +84,14 @@ impl Truth {
         let shape = &sim.scenario.shape;
         let region = &shape.region;
         let own = |rest: &str| {
-            let (of, rest) = rest.split_once('/').unwrap_or((rest, ""));
+            let (owner, rest) = rest.split_once('/').unwrap_or((rest, ""));
             let here = rest.split_once('/').is_some_and(|(at, _)| at == region) || rest == "state.json" || rest == "lock.json";
-            shape.is_ours(of) && here
+            shape.is_ours(owner) && here
         };
         let run = |rest: &str| {
-            rest.split_once('/').is_some_and(|(of, rest)| shape.is_ours(of) && rest.starts_with(&format!("{region}/")))
+            rest.split_once('/').is_some_and(|(owner, rest)| shape.is_ours(owner) && rest.starts_with(&format!("{region}/")))
         };
-        let list = |rest: &str| rest.strip_suffix(&format!("/{region}.json")).is_some_and(|of| shape.is_ours(of));
+        let list = |rest: &str| rest.strip_suffix(&format!("/{region}.json")).is_some_and(|owner| shape.is_ours(owner));
         // The end of a run for leftovers removes the holders whose data it has deleted.
         let changes_marks = actor.name == "planner" || actor.name == "finalizer" && sim.estate.get().is_some();
         let belongs = key.strip_prefix("cdkd/").is_some_and(own)
@@ -105,11 +105,11 @@ impl Truth {
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/leftovers.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/cleaned.json" && actor.name == "finalizer")
-            || (["ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of)) && changes_marks)
+            || (["ebb/needed-keys/", "ebb/retained/"].iter().any(|prefix| key.starts_with(prefix)) && changes_marks)
             || key
                 .strip_prefix(&format!("_cdkd-registry/{region}/"))
                 .and_then(|name| name.strip_suffix(".json"))
-                .is_some_and(|of| shape.is_ours(of))
+                .is_some_and(|owner| shape.is_ours(owner))
             || key == format!("cdkd/_index/{region}/exports.json");
         sim.check(Invariant::Neighbour, belongs, || format!("{} writes {key}", actor.name));
     }

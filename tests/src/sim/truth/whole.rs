@@ -37,7 +37,7 @@ impl Truth {
     fn causes(&self, sim: &Sim, row: &Row, asked: &Asked) -> impl Iterator<Item = Cause> {
         let (shown, behaviour) = sim.aws.show(&row.id, sim.now());
         let (has_snapshot, may_stay) =
-            sim.aws.resources().get(&row.id).map_or((false, false), |of| (of.has_snapshot, of.row.retained));
+            sim.aws.resources().get(&row.id).map_or((false, false), |resource| (resource.has_snapshot, resource.row.retained));
         let is_guarded = match behaviour {
             Behaviour::Protected => !asked.has("removeProtection"),
             Behaviour::HoldsData => !asked.has("deleteData"),
@@ -60,23 +60,28 @@ impl Truth {
     pub fn nothing_else_stays(&self, sim: &Sim) {
         let (shape, now) = (&sim.scenario.shape, sim.now());
         let resources = sim.aws.resources();
-        let mut kept: BTreeSet<&str> = resources.values().filter(|of| of.row.retained).map(|of| of.row.id.as_str()).collect();
+        let mut kept: BTreeSet<&str> =
+            resources.values().filter(|resource| resource.row.retained).map(|resource| resource.row.id.as_str()).collect();
         let mut next: Vec<&str> = if shape.promises.holds_the_state() { kept.iter().copied().collect() } else { Vec::new() };
         while let Some(id) = next.pop() {
             next.extend(resources[id].row.needs.iter().map(String::as_str).filter(|need| kept.insert(*need)));
         }
-        let left: Vec<&String> =
-            resources.values().filter(|of| of.exists(now) && !kept.contains(&*of.row.id)).map(|of| &of.row.id).collect();
+        let left: Vec<&String> = resources
+            .values()
+            .filter(|resource| resource.exists(now) && !kept.contains(&*resource.row.id))
+            .map(|resource| &resource.row.id)
+            .collect();
         sim.check(Invariant::Whole, left.is_empty(), || format!("{left:?} stay, although no survivor needs them"));
     }
 }
 
-/// A sweep changes the resource or the state `of`, which begins with the name of its stack. No stack that needs that one is left.
-pub(super) fn check_waits(sim: &Sim, of: &str) {
-    let (shape, stack) = (&sim.scenario.shape, of.split(['/', '~']).next().unwrap_or_default());
+/// A sweep changes the resource or the state `changed_id`, which begins with the name of its stack. No stack that needs that one
+/// is left.
+pub(super) fn check_waits(sim: &Sim, changed_id: &str) {
+    let (shape, stack) = (&sim.scenario.shape, changed_id.split(['/', '~']).next().unwrap_or_default());
     for tie in shape.promises.ties.iter().filter(|tie| !shape.fleet.is_empty() && tie.how == How::Needs && tie.stack() == stack) {
         let stays = sim.bucket.snapshot().contains_key(&format!("cdkd/{}/{}/state.json", tie.by, shape.region));
-        sim.check(Invariant::Whole, !stays, || format!("{of} is changed, although a stack that needs it stays: {tie:?}"));
+        sim.check(Invariant::Whole, !stays, || format!("{changed_id} is changed, although a stack that needs it stays: {tie:?}"));
     }
 }
 

@@ -20,7 +20,7 @@ use crate::sweep::{Select, Tree};
 pub struct Pushes {
     pub own: Option<Push>,
     /// Of the latest pushes of the stacks that it needs, the newest that has not succeeded.
-    pub of_needed: Option<Push>,
+    pub needed_stack: Option<Push>,
 }
 
 /// The moment from which an age counts.
@@ -43,7 +43,7 @@ impl Pushes {
         if let Some(push) = self.own.as_ref().filter(|push| push.started_at > start.at) {
             start = Start { at: push.started_at, cause: Cause::OwnPush };
         }
-        if let Some(push) = self.of_needed.as_ref().filter(|push| push.started_at > start.at) {
+        if let Some(push) = self.needed_stack.as_ref().filter(|push| push.started_at > start.at) {
             start = Start { at: push.started_at.min(start.due(period)), cause: Cause::PushOfNeeded(push) };
         }
         start
@@ -52,7 +52,7 @@ impl Pushes {
     /// Without the runs of which Ebb knows only the start.
     pub(super) fn certain(&self) -> Pushes {
         let is_read = |push: &Push| !matches!(push.end, PushEnd::Unread(_));
-        Pushes { own: self.own.clone().filter(is_read), of_needed: self.of_needed.clone().filter(is_read) }
+        Pushes { own: self.own.clone().filter(is_read), needed_stack: self.needed_stack.clone().filter(is_read) }
     }
 }
 
@@ -78,7 +78,7 @@ impl Facts {
         {
             return None;
         }
-        self.pushes.own.iter().chain(&self.pushes.of_needed).find_map(|push| {
+        self.pushes.own.iter().chain(&self.pushes.needed_stack).find_map(|push| {
             let PushEnd::Unread(why) = &push.end else { return None };
             Some(why.run_result.because(format!("Ebb cannot tell when it was last deployed: {}", why.message)))
         })

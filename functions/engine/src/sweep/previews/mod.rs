@@ -189,8 +189,8 @@ fn without_platforms(mut members: Vec<Member>, trees: &[Tree]) -> Vec<Member> {
     let by_tree = BTreeMap::from_iter(members.iter().filter_map(|member| Some((member.tree?, member))));
     let mut platforms = BTreeSet::new();
     for (reader, source) in recorded_reads(trees) {
-        if let (Some(by), Some(of)) = (by_tree.get(&reader), by_tree.get(&source))
-            && of.is_platform_of(by)
+        if let (Some(by), Some(producer)) = (by_tree.get(&reader), by_tree.get(&source))
+            && producer.is_platform_of(by)
         {
             platforms.insert(source);
         }

@@ -174,8 +174,8 @@ impl SweepRequest {
             let (target, bucket, prefix) = (self.target.clone(), self.bucket.clone(), default_prefix.to_owned());
             vec![Location { target, bucket, prefix, select, bucket_location: None }]
         };
-        let mut of_ids = locations.iter_mut().skip(self.accounts.len()).zip(&self.account_ids);
-        if let Some((own, _)) = of_ids.find(|(_, id)| self.home.as_ref() == Some(*id)) {
+        let mut locations_by_id = locations.iter_mut().skip(self.accounts.len()).zip(&self.account_ids);
+        if let Some((own, _)) = locations_by_id.find(|(_, id)| self.home.as_ref() == Some(*id)) {
             own.target = None;
         }
         for Location { select, .. } in &mut locations {
@@ -206,25 +206,31 @@ pub fn refuse_overlap(locations: &[Location]) -> Result<()> {
 }
 
 impl Account {
-    fn location(&self, of: &str, common: Option<&Select>, default_prefix: &str) -> Result<Location> {
+    fn location(&self, field_prefix: &str, common: Option<&Select>, default_prefix: &str) -> Result<Location> {
         let target = Target { role_arn: self.role_arn.clone(), external_id: self.external_id.clone() };
-        require(is_account(&self.account), format_args!("{of}account"), "is not an account's id of 12 digits, in quotes")?;
-        check_target(of, &target)?;
+        require(
+            is_account(&self.account),
+            format_args!("{field_prefix}account"),
+            "is not an account's id of 12 digits, in quotes",
+        )?;
+        check_target(field_prefix, &target)?;
         let same = account_of_role(&target.role_arn) == self.account;
-        require(same, format_args!("{of}roleArn"), "is a role of another account than `account` says")?;
-        check_location(of, self.bucket.as_deref(), self.prefix.as_deref())?;
-        check_regions(of, &self.regions)?;
+        require(same, format_args!("{field_prefix}roleArn"), "is a role of another account than `account` says")?;
+        check_location(field_prefix, self.bucket.as_deref(), self.prefix.as_deref())?;
+        check_regions(field_prefix, &self.regions)?;
 
         let mut select = match (&self.select, common) {
             (Some(own), common) => {
-                own.check(&format!("{of}select."))?;
-                own.check_conditions(&format!("{of}select"))?;
+                own.check(&format!("{field_prefix}select."))?;
+                own.check_conditions(&format!("{field_prefix}select"))?;
                 let excluded = common.into_iter().flat_map(|common| common.exclude.iter().cloned());
                 Select { exclude: own.exclude.iter().cloned().chain(excluded).collect(), ..own.clone() }
             }
             (None, Some(common)) => common.check_conditions("select").map(|()| common.clone())?,
             (None, None) => {
-                return Err(invalid(format!("`{of}select` is missing, and the sweep has no `select` for all accounts")));
+                return Err(invalid(format!(
+                    "`{field_prefix}select` is missing, and the sweep has no `select` for all accounts"
+                )));
             }
         };
         if !self.regions.is_empty() {
@@ -236,21 +242,32 @@ impl Account {
 }
 
 impl Select {
-    /// `of` is the path of the object, such as `select.`.
-    fn check(&self, of: &str) -> Result<()> {
+    /// `field_prefix` is the path of the object, such as `select.`.
+    fn check(&self, field_prefix: &str) -> Result<()> {
         const PATTERN: &str = "a pattern: letters, digits, hyphens and ~, with * and ?";
-        check_list(of, "stacks", &self.stacks, MAX_STACKS, is_stack_name, "a stack's name; patterns belong in `names`")?;
-        check_list(of, "names", &self.names, MAX_LIST, is_glob, PATTERN)?;
-        check_list(of, "exclude", &self.exclude, MAX_LIST, is_glob, PATTERN)?;
-        check_regions(of, &self.regions)?;
+        check_list(
+            field_prefix,
+            "stacks",
+            &self.stacks,
+            MAX_STACKS,
+            is_stack_name,
+            "a stack's name; patterns belong in `names`",
+        )?;
+        check_list(field_prefix, "names", &self.names, MAX_LIST, is_glob, PATTERN)?;
+        check_list(field_prefix, "exclude", &self.exclude, MAX_LIST, is_glob, PATTERN)?;
+        check_regions(field_prefix, &self.regions)?;
         let due_tag = self.due_tag.as_deref().is_none_or(is_tag_key);
-        require(due_tag, format_args!("{of}dueTag"), "is not a tag's key such as teardown-after")?;
+        require(due_tag, format_args!("{field_prefix}dueTag"), "is not a tag's key such as teardown-after")?;
         let lifetime_tag = self.lifetime_tag.as_deref().is_none_or(is_tag_key);
-        require(lifetime_tag, format_args!("{of}lifetimeTag"), "is not a tag's key such as ttl")?;
+        require(lifetime_tag, format_args!("{field_prefix}lifetimeTag"), "is not a tag's key such as ttl")?;
         let rule = "is the same as `dueTag`, but no value is both a date and a lifetime: start a sweep for each";
-        require(self.lifetime_tag.is_none() || self.lifetime_tag != self.due_tag, format_args!("{of}lifetimeTag"), rule)?;
-        self.check_tags(&format!("{of}tags"))?;
-        check_limit(&format!("{of}limit"), self.limit)
+        require(
+            self.lifetime_tag.is_none() || self.lifetime_tag != self.due_tag,
+            format_args!("{field_prefix}lifetimeTag"),
+            rule,
+        )?;
+        self.check_tags(&format!("{field_prefix}tags"))?;
+        check_limit(&format!("{field_prefix}limit"), self.limit)
     }
 
     fn check_tags(&self, field: &str) -> Result<()> {
@@ -280,12 +297,12 @@ fn check_limit(field: &str, limit: Option<usize>) -> Result<()> {
     require(limit.is_none_or(|limit| (1..=MAX_STACKS).contains(&limit)), field, format_args!("must be from 1 to {MAX_STACKS}"))
 }
 
-fn check_regions(of: &str, regions: &[String]) -> Result<()> {
-    check_list(of, "regions", regions, MAX_LIST, is_region, "a region's name such as us-west-2")
+fn check_regions(field_prefix: &str, regions: &[String]) -> Result<()> {
+    check_list(field_prefix, "regions", regions, MAX_LIST, is_region, "a region's name such as us-west-2")
 }
 
-fn check_list(of: &str, field: &str, list: &[String], max: usize, is_one: fn(&str) -> bool, one: &str) -> Result<()> {
-    let field = format_args!("{of}{field}");
+fn check_list(field_prefix: &str, field: &str, list: &[String], max: usize, is_one: fn(&str) -> bool, one: &str) -> Result<()> {
+    let field = format_args!("{field_prefix}{field}");
     require(list.len() <= max, field, format_args!("must be a list of at most {max}"))?;
     require(list.iter().all(|element| is_one(element)), field, format_args!("has an element that is not {one}"))
 }

@@ -375,7 +375,8 @@ impl Selection {
     /// Each of the `sharers` has the stacks that record one resource or fill one folder. The last one that can gets to follow the
     /// others, and its teardown deletes what they share.
     pub fn order_sharers(&mut self, sharers: &[Vec<StackRef>]) {
-        let number = |of: &StackRef| self.chosen.iter().position(|one| one.stack == of.stack && one.region == of.region);
+        let number =
+            |wanted: &StackRef| self.chosen.iter().position(|one| one.stack == wanted.stack && one.region == wanted.region);
         // A resource that another stack records stays in any order.
         let sets: Vec<Vec<usize>> = sharers.iter().filter_map(|set| set.iter().map(number).collect()).collect();
         let mut edges: Vec<Edge> = Vec::new();
@@ -418,9 +419,9 @@ fn unreadable(trees: &[Tree], chosen: &BTreeMap<usize, Forecast>) -> Vec<String>
     unreadable.take(20).map(says).collect()
 }
 
-pub(crate) fn names(trees: &[Tree], of: &[usize]) -> String {
+pub(crate) fn names(trees: &[Tree], numbers: &[usize]) -> String {
     let name = |&n: &usize| text::display(&format!("{} in {}", trees[n].stack, trees[n].region));
-    of.iter().take(12).map(name).collect::<Vec<_>>().join(", ")
+    numbers.iter().take(12).map(name).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

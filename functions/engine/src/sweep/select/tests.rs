@@ -166,8 +166,8 @@ fn consumers_come_before_producers_for_imports_and_for_weak_reads() {
     let stacks = [stack("A-net"), stack("B-db").imports(&["A-net"]), stack("C-web").reads_outputs(&["B-db"]), stack("D-alone")];
     let selected = selection(&stacks, &everything());
     assert_eq!(chosen(&selected), ["C-web", "B-db", "A-net", "D-alone"]);
-    let of = |what: fn(&Chosen) -> usize| selected.chosen.iter().map(what).collect::<Vec<_>>();
-    assert_eq!((of(|c| c.level), of(|c| c.group)), (vec![0, 1, 2, 0], vec![0, 0, 0, 1]));
+    let column = |what: fn(&Chosen) -> usize| selected.chosen.iter().map(what).collect::<Vec<_>>();
+    assert_eq!((column(|c| c.level), column(|c| c.group)), (vec![0, 1, 2, 0], vec![0, 0, 0, 1]));
     assert_eq!(selected.groups(), 2);
 }
 
@@ -228,11 +228,11 @@ fn a_state_that_cannot_be_read_keeps_all_stacks() {
                 let stacks: Vec<_> = others.into_iter().chain(prod.clone()).collect();
                 let selected = selection(&stacks, &select(&named));
                 assert_eq!(chosen(&selected), [""; 0]);
-                let of_prod = if named == ["*"] { run_result.name() } else { "NotNamed" };
+                let prod_reason = if named == ["*"] { run_result.name() } else { "NotNamed" };
                 let blocked = run_result.name();
                 assert_eq!(
                     excluded(&selected),
-                    [("Db", blocked), ("Job", blocked), ("Log", blocked), ("Net", blocked), ("Prod-web", of_prod)]
+                    [("Db", blocked), ("Job", blocked), ("Log", blocked), ("Net", blocked), ("Prod-web", prod_reason)]
                 );
                 let reason = &selected.excluded[1].reason;
                 assert!(
@@ -324,8 +324,8 @@ proptest! {
     ) {
         let name = |n: usize| format!("S{n:02}");
         let stacks: Vec<_> = (0..12).map(|n| {
-            let of = |strong: bool| reads.iter().filter(move |(a, _, s)| *a == n && *s == strong).map(|(_, b, _)| name(*b)).collect::<Vec<_>>();
-            let (strong, weak) = (of(true), of(false));
+            let sources = |strong: bool| reads.iter().filter(move |(a, _, s)| *a == n && *s == strong).map(|(_, b, _)| name(*b)).collect::<Vec<_>>();
+            let (strong, weak) = (sources(true), sources(false));
             let refs = |v: &[String]| v.iter().map(String::as_str).map(str::to_owned).collect::<Vec<_>>();
             let (strong, weak) = (refs(&strong), refs(&weak));
             stack(&name(n))

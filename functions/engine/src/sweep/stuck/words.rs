@@ -9,24 +9,24 @@ use crate::leftovers::{Entry, counted};
 pub fn in_few_words(entries: &[&Entry], name: &str) -> String {
     let Some(first) = entries.first() else { return String::new() };
     if entries.len() == 1 {
-        return first.with_noun(name) + origin(first).of_one;
+        return first.with_noun(name) + origin(first).singular;
     }
     let is_one_type = entries.iter().all(|entry| entry.noun() == first.noun());
     let what = if is_one_type { counted(entries.len(), &first.noun()) } else { count(entries.len(), "resource") };
     let is_one_origin = entries.iter().all(|entry| origin(entry) == origin(first));
-    what + if is_one_origin { origin(first).of_several } else { UNKNOWN.of_several }
+    what + if is_one_origin { origin(first).plural } else { UNKNOWN.plural }
 }
 
 #[derive(PartialEq)]
 struct Origin {
-    of_one: &'static str,
-    of_several: &'static str,
+    singular: &'static str,
+    plural: &'static str,
 }
 
-const UNKNOWN: Origin = Origin { of_one: " of an earlier deployment", of_several: " of earlier deployments" };
+const UNKNOWN: Origin = Origin { singular: " of an earlier deployment", plural: " of earlier deployments" };
 
 fn origin(entry: &Entry) -> Origin {
-    let (of_one, of_several) = match entry.facts.last_seen {
+    let (singular, plural) = match entry.facts.last_seen {
         Some(LastSeen::Removed) => (", which a deployment removed", " that deployments removed"),
         Some(LastSeen::Replaced) => (", which a deployment replaced", " that deployments replaced"),
         Some(LastSeen::RolledBack) => (" of a failed deployment", " of failed deployments"),
@@ -35,5 +35,5 @@ fn origin(entry: &Entry) -> Origin {
         Some(LastSeen::InState) => (", which someone may have saved", " that someone may have saved"),
         Some(LastSeen::InUnfinishedDestroy) | None => return UNKNOWN,
     };
-    Origin { of_one, of_several }
+    Origin { singular, plural }
 }

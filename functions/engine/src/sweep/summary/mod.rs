@@ -512,7 +512,15 @@ fn accounts(sweep: &Sweep, locations: &[&LocationOutcome]) -> Vec<String> {
 }
 
 fn owners(stacks: &[StackReport], excluded: &[Excluded], stuck: &[StuckLeftover]) -> Vec<String> {
-    let of_problems = excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| &stack.owner);
-    let of_problems = of_problems.chain(stuck.iter().map(|left| &left.owner));
-    stacks.iter().map(|stack| &stack.owner).chain(of_problems).flatten().cloned().collect::<BTreeSet<_>>().into_iter().collect()
+    let problem_owners = excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| &stack.owner);
+    let problem_owners = problem_owners.chain(stuck.iter().map(|left| &left.owner));
+    stacks
+        .iter()
+        .map(|stack| &stack.owner)
+        .chain(problem_owners)
+        .flatten()
+        .cloned()
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .collect()
 }

@@ -32,11 +32,11 @@ pub struct WarningGroup {
 
 /// A group for each warning of each stack, the most important first.
 pub(super) fn each(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<WarningGroup> {
-    let of_sweep = |kind, text| WarningGroup { kind, text, stacks: Vec::new(), count: 0 };
+    let sweep_warning = |kind, text| WarningGroup { kind, text, stacks: Vec::new(), count: 0 };
     let read = || locations.iter().filter_map(|location| Some((location.selected.location, location.read.as_ref()?)));
     let terms = read().filter_map(|(n, (selection, _))| Some((&sweep.locations.get(n)?.select, &selection.unmatched[..])));
     let unmatched = unmatched_everywhere(&Vec::from_iter(terms));
-    let mut all: Vec<_> = unmatched.into_iter().map(|text| of_sweep(WarningKind::Unmatched, text)).collect();
+    let mut all: Vec<_> = unmatched.into_iter().map(|text| sweep_warning(WarningKind::Unmatched, text)).collect();
     for (n, (selection, groups)) in read() {
         let account = if locations.len() > 1 { format!("account {}: ", sweep.account(n)) } else { String::new() };
         for row in groups.iter().flat_map(|group| &group.stacks) {
@@ -57,7 +57,7 @@ pub(super) fn each(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<WarningG
         }
         for text in &selection.warnings {
             let kind = selection.kinds_of_warnings.get(text).copied().unwrap_or(WarningKind::General);
-            all.push(of_sweep(kind, format!("{account}{text}")));
+            all.push(sweep_warning(kind, format!("{account}{text}")));
         }
     }
     all.sort_by_key(|warning| warning.kind.rank());

@@ -27,8 +27,8 @@ impl RunRecord {
     pub fn clusters_left_running(&self) -> Vec<&str> {
         let started = || self.resources.values().filter_map(|row| row.callback_context.started_cluster.as_ref());
         let is_running = |row: &ResourceRecord| {
-            let of_row = || started().filter(|cluster| cluster.is(&row.physical_id));
-            of_row().next().is_some() && of_row().all(|cluster| !cluster.stopped_again)
+            let own_clusters = || started().filter(|cluster| cluster.is(&row.physical_id));
+            own_clusters().next().is_some() && own_clusters().all(|cluster| !cluster.stopped_again)
         };
         let left = self.resources.iter().filter(|(_, row)| is_cluster(&row.resource_type) && row.status != Status::Deleted);
         left.filter(|(_, row)| is_running(row)).map(|(id, _)| id.as_str()).collect()

@@ -54,9 +54,9 @@ fn a_cluster_and_its_instances_know_that_a_deleted_instance_has_started_it() {
     for status in [Status::InFlight, Status::Deleted] {
         writer.change(status, 1).unwrap();
     }
-    let of = |record: &RunRecord, id| started_cluster(record, &graph.nodes()[node(&graph, id)]);
-    assert_eq!(["Aurora", "Reader"].map(|id| of(&record, id)), [Some(started.clone()), Some(started.clone())]);
-    assert_eq!(["Documents", "Orders", "Users"].map(|id| of(&record, id)), [None, None, None]);
+    let cluster_of = |record: &RunRecord, id| started_cluster(record, &graph.nodes()[node(&graph, id)]);
+    assert_eq!(["Aurora", "Reader"].map(|id| cluster_of(&record, id)), [Some(started.clone()), Some(started.clone())]);
+    assert_eq!(["Documents", "Orders", "Users"].map(|id| cluster_of(&record, id)), [None, None, None]);
     assert_eq!(record.clusters_left_running(), ["S/Aurora"]);
 
     let mut deleted = record.clone();
@@ -65,5 +65,5 @@ fn a_cluster_and_its_instances_know_that_a_deleted_instance_has_started_it() {
 
     let stopped = StartedCluster { stopped_again: true, ..started };
     record.resources.get_mut("S/Reader").unwrap().callback_context.started_cluster = Some(stopped.clone());
-    assert_eq!((of(&record, "Aurora"), record.clusters_left_running()), (Some(stopped), vec![]));
+    assert_eq!((cluster_of(&record, "Aurora"), record.clusters_left_running()), (Some(stopped), vec![]));
 }

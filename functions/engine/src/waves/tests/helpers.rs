@@ -119,9 +119,9 @@ fn a_helper_whose_bucket_cannot_be_deleted_is_skipped_with_its_own_reason() {
 
 #[test]
 fn any_other_failed_custom_resource_blocks_what_it_depends_on() {
-    let of_another_stack = stack(EMPTIER, BUCKET, json!({"BucketName": "elsewhere"}));
+    let with_foreign_bucket = stack(EMPTIER, BUCKET, json!({"BucketName": "elsewhere"}));
     let no_helper = stack("Custom::Seed", BUCKET, json!({"BucketName": "photos"}));
-    for nodes in [of_another_stack, no_helper] {
+    for nodes in [with_foreign_bucket, no_helper] {
         let bench = Bench::from_nodes(nodes, json!({})).finished(handler_fails);
         assert_eq!((bench.status("Helper"), bench.with_status(Status::Deleted)), (Status::Skipped, vec!["Jobs"]));
     }

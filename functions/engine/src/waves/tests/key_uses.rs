@@ -76,13 +76,13 @@ fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_o
 fn an_alias_stays_with_its_key_only_if_data_reports_it_or_may_do_so() {
     const ID: &str = "11111111-1111-4111-8111-111111111111";
     let snapshot = Encrypted { service: "RDS", name: "saved".into(), deleted_with: Vec::new() };
-    let of_snapshot = EncryptedData { found: vec![snapshot], ..EncryptedData::default() };
+    let with_snapshot = EncryptedData { found: vec![snapshot], ..EncryptedData::default() };
     let throttle = Gap::Passing(Reason::aws("Throttling"));
     for (data, alias_stays) in [
-        (of_snapshot.clone(), false),
-        (EncryptedData { gaps: vec![("Redshift", Gap::Withheld)], ..of_snapshot.clone() }, false),
-        (EncryptedData { has_alias: true, ..of_snapshot.clone() }, true),
-        (EncryptedData { gaps: vec![("Redshift", Gap::Unfinished)], ..of_snapshot }, true),
+        (with_snapshot.clone(), false),
+        (EncryptedData { gaps: vec![("Redshift", Gap::Withheld)], ..with_snapshot.clone() }, false),
+        (EncryptedData { has_alias: true, ..with_snapshot.clone() }, true),
+        (EncryptedData { gaps: vec![("Redshift", Gap::Unfinished)], ..with_snapshot }, true),
         (EncryptedData { gaps: vec![("Redshift", throttle)], ..EncryptedData::default() }, true),
     ] {
         let alias = json!(["Alias", "AWS::KMS::Alias", "alias/data", {"TargetKeyId": ID}, ["Key"]]);

@@ -26,10 +26,11 @@ fn plans() -> impl Strategy<Value = Plan> {
 /// The graph of a plan. Nested stacks contain resources of the plan, too, up to two levels down.
 fn graph(plan: &Plan) -> Graph {
     let mut stacks: Vec<(String, Vec<Value>)> = vec![("S".into(), Vec::new())];
-    for (n, (stack, of_type, needs)) in plan.iter().enumerate() {
+    for (n, (stack, type_index, needs)) in plan.iter().enumerate() {
         let at = stack % stacks.len();
         let deepest = stacks[at].0.matches('~').count() == 2;
-        let resource_type = if deepest && TYPES[*of_type] == "AWS::CloudFormation::Stack" { QUEUE } else { TYPES[*of_type] };
+        let resource_type =
+            if deepest && TYPES[*type_index] == "AWS::CloudFormation::Stack" { QUEUE } else { TYPES[*type_index] };
         let id = format!("R{n:02}");
         // Only earlier resources need it, so that there is no cycle.
         for (earlier, row) in stacks[at].1.iter_mut().enumerate() {

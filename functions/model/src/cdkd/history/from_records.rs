@@ -20,12 +20,12 @@ pub struct OldVersion {
 impl History {
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         self.add_rolled_back(stack, state, &RecordAt::Version(version.id.clone()));
-        // The rows of a large state would not fit into memory beside those of today, so only one is parsed at a time.
-        let (mut of_kms, mut all_named, mut without_key) = (Vec::new(), BTreeSet::new(), Vec::new());
+        // The rows of a large state would not fit into memory together with those of today, so only one is parsed at a time.
+        let (mut kms_rows, mut all_named, mut without_key) = (Vec::new(), BTreeSet::new(), Vec::new());
         for row in in_use(state) {
             let (row, named) = (&row, keys_of(&row));
             all_named.extend(named.iter().cloned());
-            of_kms.extend(row.resource_type.starts_with("AWS::KMS::").then(|| row.clone()));
+            kms_rows.extend(row.resource_type.starts_with("AWS::KMS::").then(|| row.clone()));
             self.aliases.add(row);
             self.named_keys.add_written_by(row);
             self.log_rows.add(stack, row, version.at);
@@ -56,11 +56,11 @@ impl History {
         }
         for (name, logical_id) in without_key {
             if let Some(seen) = self.seen.get_mut(&name) {
-                seen.keys.extend(keys_depended_on(&logical_id, state, &of_kms));
+                seen.keys.extend(keys_depended_on(&logical_id, state, &kms_rows));
             }
         }
         if stack == crate::root_of(stack) {
-            self.aliases.add_foreign(all_named, &of_kms);
+            self.aliases.add_foreign(all_named, &kms_rows);
         }
     }
 
@@ -144,11 +144,11 @@ fn as_record(row: Row) -> Row {
     Row { logical_id: row.template_id().to_owned(), dependencies: Vec::new(), remnant: None, ..row }
 }
 
-/// For data whose key may be masked or unresolved in its record. `of_kms` are the keys and aliases of `state`.
-fn keys_depended_on(logical_id: &str, state: &StateDoc, of_kms: &[Row]) -> BTreeSet<String> {
+/// For data whose key may be masked or unresolved in its record. `kms_rows` are the keys and aliases of `state`.
+fn keys_depended_on(logical_id: &str, state: &StateDoc, kms_rows: &[Row]) -> BTreeSet<String> {
     let dependencies = state.row(logical_id).map(|row| row.dependencies).unwrap_or_default();
     let mut keys = BTreeSet::new();
-    for row in of_kms.iter().filter(|row| dependencies.contains(&row.logical_id)) {
+    for row in kms_rows.iter().filter(|row| dependencies.contains(&row.logical_id)) {
         keys.extend(row.physical_id.as_deref().and_then(key_id).map(str::to_owned));
         keys.extend(alias_and_key(row).map(|(_, key)| key.to_owned()));
     }

@@ -62,11 +62,11 @@ pub fn sample(versions: &[Sizes], most_bytes: u64) -> Sample {
 /// and eight peaks of one come in the order 0, 4, 2, 6, 1, 5, 3, 7.
 fn in_turns(peaks: &[usize], versions: &[Sizes]) -> Vec<usize> {
     let mut turns = Vec::new();
-    for of_state in peaks.chunk_by(|_, next| versions[*next].before > 0) {
-        let mut numbers: Vec<usize> = (0..of_state.len()).collect();
+    for state_peaks in peaks.chunk_by(|_, next| versions[*next].before > 0) {
+        let mut numbers: Vec<usize> = (0..state_peaks.len()).collect();
         numbers.sort_by_key(|number| number.reverse_bits());
         for (turn, number) in numbers.into_iter().enumerate() {
-            turns.push((turn, of_state[number]));
+            turns.push((turn, state_peaks[number]));
         }
     }
     turns.sort_unstable();

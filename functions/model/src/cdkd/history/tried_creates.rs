@@ -27,7 +27,7 @@ impl PastRun {
 
     /// Whether it has created this resource.
     pub fn has_created(&self, resource_type: &str, physical_id: Option<&str>) -> bool {
-        self.created().any(|(of_type, id)| of_type == resource_type && Some(id) == physical_id)
+        self.created().any(|(created_type, id)| created_type == resource_type && Some(id) == physical_id)
     }
 
     /// The type and the ID of each resource that it has created.

@@ -84,9 +84,9 @@ impl StateDoc {
     }
 
     pub(super) fn unknown_fields(&self) -> Vec<UnknownField<'_>> {
-        let of_stack = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
+        let stack_fields = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
         let mut unknown: Vec<UnknownField<'_>> =
-            of_stack.map(|(name, value)| UnknownField { place: "", name: name.clone(), value, resource: None }).collect();
+            stack_fields.map(|(name, value)| UnknownField { place: "", name: name.clone(), value, resource: None }).collect();
         for (logical_id, row) in &self.resources {
             unknown.extend(unknown_in(row, "resources.*.", OF_RESOURCE, logical_id));
         }

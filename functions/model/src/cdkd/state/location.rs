@@ -59,8 +59,8 @@ pub(super) fn locations_in_members<'a>(
 
 /// `Arn`, or `TableArn` for a table. Not `KmsKeyArn`, and not `SourceTableArn`.
 fn is_own_name(resource_type: &str, name: &str) -> bool {
-    let of = ["Arn", "ARN", "Uri", "Url", "URL"].iter().find_map(|suffix| name.strip_suffix(suffix));
-    of.is_some_and(|of| resource_type.to_ascii_lowercase().ends_with(&of.to_ascii_lowercase()))
+    let stem = ["Arn", "ARN", "Uri", "Url", "URL"].iter().find_map(|suffix| name.strip_suffix(suffix));
+    stem.is_some_and(|stem| resource_type.to_ascii_lowercase().ends_with(&stem.to_ascii_lowercase()))
 }
 
 /// Whether an ARN or URL has the name in the physical id as one of its parts. RDS writes names in lower case.
@@ -72,8 +72,8 @@ fn has_id(address: &str, id: &str) -> bool {
 impl Row {
     /// Every location in an ARN or URL of the resource itself.
     pub fn own_locations(&self) -> impl Iterator<Item = Location> {
-        let of_id = self.physical_id.as_deref().filter(|id| !id.contains('|') && is_id_own(&self.resource_type));
-        of_id.and_then(Location::parse).into_iter().chain(self.locations.iter().cloned())
+        let own_id = self.physical_id.as_deref().filter(|id| !id.contains('|') && is_id_own(&self.resource_type));
+        own_id.and_then(Location::parse).into_iter().chain(self.locations.iter().cloned())
     }
 }
 

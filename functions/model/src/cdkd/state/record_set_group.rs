@@ -22,8 +22,9 @@ pub fn members(logical_id: &str, physical_id: &str, properties: &Map<String, Val
         Some(records) => records.as_array()?.iter().map(Value::as_object).collect::<Option<_>>()?,
     };
     // One record can name the zone for all.
-    let of_group = |name: &str| std::iter::once(properties).chain(records.iter().copied()).find_map(|of| of.get(name));
-    let zone: Vec<(&str, &Value)> = ZONE.iter().filter_map(|&name| Some((name, of_group(name)?))).collect();
+    let group_property =
+        |name: &str| std::iter::once(properties).chain(records.iter().copied()).find_map(|source| source.get(name));
+    let zone: Vec<(&str, &Value)> = ZONE.iter().filter_map(|&name| Some((name, group_property(name)?))).collect();
     let in_id = physical_id.split_once('|').filter(|(zone, rest)| !zone.is_empty() && *rest == logical_id).map(|(zone, _)| zone);
     let member = |record: &&Map<String, Value>| {
         let mut properties = (*record).clone();
@@ -95,12 +96,12 @@ mod tests {
             let properties = json!({"RecordSets": [{"Name": name, "Type": "A"}]});
             json!({"resourceType": GROUP, "physicalId": "Z1|Records", "properties": properties})
         };
-        let of = |row: Value| {
+        let identities_of = |row: Value| {
             let doc = StateDoc::parse(json!({"resources": {"Records": row}}).to_string().as_bytes(), Layout::Regional).unwrap();
             identities(&doc.row("Records").unwrap(), "us-east-1")
         };
         let alone = json!({"resourceType": RECORD_SET, "physicalId": "Z1|a.test.|A", "properties": {}});
-        assert_eq!(of(group("a.test.")), of(alone));
-        assert_ne!(of(group("a.test.")), of(group("b.test.")));
+        assert_eq!(identities_of(group("a.test.")), identities_of(alone));
+        assert_ne!(identities_of(group("a.test.")), identities_of(group("b.test.")));
     }
 }

@@ -144,16 +144,16 @@ mod tests {
 
     #[test]
     fn only_a_resource_with_a_generated_name_is_listed() {
-        let of =
+        let recorded =
             |kind: &str, id: &str, properties: Value| json!({"resourceType": kind, "physicalId": id, "properties": properties});
-        assert!(belongs(of("AWS::S3::Bucket", "shop-photos-1a2b", json!({}))));
-        assert!(belongs(of("AWS::DynamoDB::Table", "Shop-Orders-1a2b", json!({"TableClass": "STANDARD"}))));
-        assert!(!belongs(of("AWS::S3::Bucket", "photos", json!({"BucketName": "photos"}))));
-        assert!(!belongs(of("AWS::DynamoDB::Table", "orders", json!({"TableName": "orders"}))));
-        assert!(!belongs(of("AWS::S3::Bucket", "***", json!({}))));
-        assert!(!belongs(of("Custom::Seed", "secret", json!({}))));
-        assert!(!belongs(of("AWS::CloudFormation::WaitConditionHandle", "https://b/k?X-Amz-Signature=1", json!({}))));
-        let mut by_cloud_control = of("AWS::SQS::Queue", "https://q/Shop-Jobs", json!({}));
+        assert!(belongs(recorded("AWS::S3::Bucket", "shop-photos-1a2b", json!({}))));
+        assert!(belongs(recorded("AWS::DynamoDB::Table", "Shop-Orders-1a2b", json!({"TableClass": "STANDARD"}))));
+        assert!(!belongs(recorded("AWS::S3::Bucket", "photos", json!({"BucketName": "photos"}))));
+        assert!(!belongs(recorded("AWS::DynamoDB::Table", "orders", json!({"TableName": "orders"}))));
+        assert!(!belongs(recorded("AWS::S3::Bucket", "***", json!({}))));
+        assert!(!belongs(recorded("Custom::Seed", "secret", json!({}))));
+        assert!(!belongs(recorded("AWS::CloudFormation::WaitConditionHandle", "https://b/k?X-Amz-Signature=1", json!({}))));
+        let mut by_cloud_control = recorded("AWS::SQS::Queue", "https://q/Shop-Jobs", json!({}));
         by_cloud_control["provisionedBy"] = json!("cc-api");
         assert!(!belongs(by_cloud_control));
     }

@@ -50,7 +50,8 @@ fn row_of(field: UnknownField<'_>) -> Row {
     let mut properties = Map::new();
     add_hidden_names(&value, &mut properties);
     properties.insert(field.name.clone(), value);
-    let (logical_id, resource_type) = field.resource.map_or((field.name, String::new()), |of| (of.logical_id, of.resource_type));
+    let (logical_id, resource_type) =
+        field.resource.map_or((field.name, String::new()), |resource| (resource.logical_id, resource.resource_type));
     Row { physical_id: None, properties, ..bare_row(&logical_id, &resource_type, "") }
 }
 

@@ -246,7 +246,7 @@ mod tests {
         let (user, other) = ("a1".repeat(32), "b2".repeat(32));
         let to = |principal: Value| policy(json!([{"Effect": "Allow", "Principal": principal}]));
         let when = |flags: Value| policy(json!([{"Effect": "Deny", "Condition": {"Bool": flags}}]));
-        let of = |version: &str| json!({"Version": version, "Statement": []});
+        let empty_policy = |version: &str| json!({"Version": version, "Statement": []});
         for (recorded, current, is_unchanged) in [
             (to(json!({"CanonicalUser": user})), to(json!({"AWS": user})), true),
             (to(json!({"CanonicalUser": user})), to(json!({"CanonicalUser": user})), true),
@@ -260,9 +260,9 @@ mod tests {
             (when(json!({"aws:SecureTransport": false})), when(json!({"aws:SecureTransport": "true"})), false),
             (when(json!({"a": false, "b": true})), when(json!({"b": "true"})), false),
             (when(json!({"b": true})), when(json!({"a": "false", "b": "true"})), false),
-            (json!({"Statement": []}), of("2008-10-17"), true),
-            (json!({"Statement": []}), of("2012-10-17"), false),
-            (of("2012-10-17"), of("2008-10-17"), false),
+            (json!({"Statement": []}), empty_policy("2008-10-17"), true),
+            (json!({"Statement": []}), empty_policy("2012-10-17"), false),
+            (empty_policy("2012-10-17"), empty_policy("2008-10-17"), false),
         ] {
             assert_eq!(is_same(&recorded, &current), is_unchanged, "{recorded} {current}");
         }

@@ -180,7 +180,7 @@ async fn delete_data_deletes_no_domain_that_a_state_keeps() {
     }
     in_progress_for(bench.next(domains(in_use(), "ACTIVE")).await, 5);
     let mut bench = emptying();
-    bench.inventory.of_other.push("shop".into());
+    bench.inventory.other_stack_ids.push("shop".into());
     assert_eq!(bench.next(domains(in_use(), "ACTIVE")).await.unwrap_err().reason, Code::NotEmpty);
 }
 

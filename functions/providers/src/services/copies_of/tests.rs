@@ -84,17 +84,18 @@ async fn a_recovery_point_of_a_table_counts_unless_its_vault_encrypts_it() {
 async fn neither_automated_copies_nor_those_of_an_earlier_database_last() {
     let mut database = bench("RDS::DBInstance");
     database.resource.attributes.insert("DbiResourceId".into(), json!("db-OWN"));
-    for (kind, of, status, expected) in [
+    for (kind, source_id, status, expected) in [
         ("automated", "db-OWN", "active", false),
         ("manual", "db-EARLIER", "active", false),
         ("manual", "db-OWN", "active", true),
         ("automated", "db-OWN", "retained", true),
     ] {
-        let snapshot = one("DBSnapshot", &format!("<SnapshotType>{kind}</SnapshotType><DbiResourceId>{of}</DbiResourceId>"));
+        let snapshot =
+            one("DBSnapshot", &format!("<SnapshotType>{kind}</SnapshotType><DbiResourceId>{source_id}</DbiResourceId>"));
         let backup = one("DBInstanceAutomatedBackup", &format!("<Status>{status}</Status>"));
         let script = Script::answers_nothing().answering("DescribeDBSnapshots", snapshot);
         let script = script.answering("DescribeDBInstanceAutomatedBackups", backup);
-        assert_eq!(database.has_lasting_copies(&script).await, Ok(expected), "{kind} {of} {status}");
+        assert_eq!(database.has_lasting_copies(&script).await, Ok(expected), "{kind} {source_id} {status}");
         assert_eq!(database.has_copies(&script).await, Ok(true));
     }
 }
@@ -129,18 +130,18 @@ async fn no_list_is_filtered_by_the_store_and_a_denial_is_no_answer() {
 #[tokio::test]
 async fn only_its_own_lasting_snapshot_counts_on_whichever_page() {
     for (source, expected) in [("orders", true), ("orders-2", false)] {
-        let of_memory_db = json!({"Snapshots": [
+        let memory_db_snapshots = json!({"Snapshots": [
             {"Source": "automated", "ClusterConfiguration": {"Name": "orders"}},
             {"Source": "manual", "ClusterConfiguration": {"Name": source}},
         ]});
-        let of_fsx = json!({"Backups": [
+        let fsx_backups = json!({"Backups": [
             {"Type": "AUTOMATIC", "FileSystem": {"FileSystemId": "orders"}},
             {"Type": "USER_INITIATED", "FileSystem": {"FileSystemId": source}},
         ]});
         for (name, token, page) in [
             ("DocDBElastic::Cluster", "nextToken", json!({"snapshots": [{"clusterArn": source, "snapshotArn": "arn"}]})),
-            ("FSx::FileSystem", "NextToken", of_fsx),
-            ("MemoryDB::Cluster", "NextToken", of_memory_db),
+            ("FSx::FileSystem", "NextToken", fsx_backups),
+            ("MemoryDB::Cluster", "NextToken", memory_db_snapshots),
             ("NeptuneGraph::Graph", "nextToken", json!({"graphSnapshots": [{"sourceGraphId": source}]})),
             ("RedshiftServerless::Namespace", "nextToken", json!({"snapshots": [{"namespaceName": source}]})),
         ] {

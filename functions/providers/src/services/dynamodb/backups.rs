@@ -69,7 +69,7 @@ async fn list(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Vec<BackupS
         let page = call.clone().set_exclusive_start_backup_arn(after).send().await?;
         for backup in page.backup_summaries.unwrap_or_default() {
             // Each earlier life of a preview can have left one, and no one has asked for those.
-            let is_of_another = backup.table_id().zip(r.unique_id()).is_some_and(|(of_backup, own)| of_backup != own);
+            let is_of_another = backup.table_id().zip(r.unique_id()).is_some_and(|(table_id, own)| table_id != own);
             if counted == Counted::All || !is_of_another || backup.backup_type() != Some(&BackupType::System) {
                 backups.push(backup);
             }

@@ -137,12 +137,17 @@ fn targets(table: &str, found: &TableDescription, here: &str) -> Vec<(String, St
     let indexes = found.global_secondary_indexes().iter().filter_map(|index| index.index_name());
     scaled.extend(indexes.map(|index| (format!("table/{table}/index/{index}"), "index")));
     let regions = found.replicas().iter().filter_map(|replica| replica.region_name()).filter(|region| *region != here);
-    let of = |region: &str, units: &str| {
+    let targets_in = |region: &str, units: &str| {
         let target =
             |(id, kind): &(String, &str)| (region.to_owned(), format!("{id}|dynamodb:{kind}:{units}CapacityUnits|dynamodb"));
         scaled.iter().map(target).collect::<Vec<_>>()
     };
-    [here].into_iter().chain(regions).flat_map(|region| [of(region, "Read"), of(region, "Write")]).flatten().collect()
+    [here]
+        .into_iter()
+        .chain(regions)
+        .flat_map(|region| [targets_in(region, "Read"), targets_in(region, "Write")])
+        .flatten()
+        .collect()
 }
 
 #[cfg(test)]

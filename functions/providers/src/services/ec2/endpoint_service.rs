@@ -67,7 +67,7 @@ mod tests {
     #[tokio::test]
     async fn only_delete_data_rejects_a_connection_and_never_one_of_another_stack() {
         let mut bench = Bench::new("AWS::EC2::VPCEndpointService", "vpce-svc-1", json!({}));
-        bench.inventory.of_other.push("vpce-own".into());
+        bench.inventory.other_stack_ids.push("vpce-own".into());
         bench.run.options.delete_data = true;
         assert_eq!(bench.next(connected()).await.unwrap_err().reason, Code::NotEmpty);
 

@@ -40,10 +40,11 @@ pub(crate) async fn vpc_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blocker
     }
     let is_alone = guard_duty::is_alone(vpc, &interfaces, &endpoints, &groups);
     let owners = Owners::new(place, cx).await?;
-    let of_endpoints: Vec<&String> = endpoints.iter().flat_map(|endpoint| endpoint.network_interface_ids()).collect();
+    let endpoint_interfaces: Vec<&String> = endpoints.iter().flat_map(|endpoint| endpoint.network_interface_ids()).collect();
     interfaces.retain(|interface| {
         let subnet = interface.subnet_id().and_then(|subnet| owners.course("AWS::EC2::Subnet", subnet));
-        subnet != Some(Course::Goes) && !interface.network_interface_id.as_ref().is_some_and(|id| of_endpoints.contains(&id))
+        subnet != Some(Course::Goes)
+            && !interface.network_interface_id.as_ref().is_some_and(|id| endpoint_interfaces.contains(&id))
     });
     let mut found = owners.blockers(&interfaces).await?;
     for endpoint in &endpoints {

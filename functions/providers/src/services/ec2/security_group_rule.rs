@@ -76,12 +76,12 @@ fn permission(r: &Resource, peer: &str, segments: &Segments<'_>) -> Result<IpPer
     let (from, to) =
         if protocol == "-1" { (None, None) } else { (ports("FromPort", segments.from), ports("ToPort", segments.to)) };
 
-    let of_peer = |name: &str| r.address(&format!("{peer}{name}"));
+    let peer_property = |name: &str| r.address(&format!("{peer}{name}"));
     let cidr = r.address("CidrIp")?.map(|cidr| IpRange::builder().cidr_ip(cidr).build());
     let cidr6 = r.address("CidrIpv6")?.map(|cidr| Ipv6Range::builder().cidr_ipv6(cidr).build());
-    let list = of_peer("PrefixListId")?.map(|list| PrefixListId::builder().prefix_list_id(list).build());
-    let owner = of_peer("SecurityGroupOwnerId")?.map(str::to_owned);
-    let group = match (of_peer("SecurityGroupId")?, of_peer("SecurityGroupName")?) {
+    let list = peer_property("PrefixListId")?.map(|list| PrefixListId::builder().prefix_list_id(list).build());
+    let owner = peer_property("SecurityGroupOwnerId")?.map(str::to_owned);
+    let group = match (peer_property("SecurityGroupId")?, peer_property("SecurityGroupName")?) {
         (Some(id), _) => Some(UserIdGroupPair::builder().group_id(id).set_user_id(owner).build()),
         (None, Some(name)) => Some(UserIdGroupPair::builder().group_name(name).set_user_id(owner).build()),
         (None, None) => None,

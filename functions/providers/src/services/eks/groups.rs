@@ -57,17 +57,18 @@ fn admits(group: &SecurityGroup, other: &str) -> bool {
 /// The controller has given the groups of the nodes a rule that admits this group, and AWS does not delete a group that a rule names.
 async fn remove(group: String, admitting: Vec<String>, cx: &Cx<'_>) -> Result<()> {
     let ec2 = cx.aws.ec2();
-    for of in admitting {
-        let list = ec2.describe_security_group_rules().filters(Filter::builder().name("group-id").values(&of).build());
+    for admitting_group in admitting {
+        let list =
+            ec2.describe_security_group_rules().filters(Filter::builder().name("group-id").values(&admitting_group).build());
         for rule in list.into_paginator().items().send().try_collect().await? {
             let names_it = rule.referenced_group_info().and_then(|named| named.group_id()) == Some(group.as_str());
-            let is_meant = names_it && rule.group_id() == Some(of.as_str()) && rule.is_egress() != Some(true);
+            let is_meant = names_it && rule.group_id() == Some(admitting_group.as_str()) && rule.is_egress() != Some(true);
             if !is_meant {
                 continue;
             }
             let Some(id) = rule.security_group_rule_id() else { continue };
             cx.fence.check().await?;
-            let revoke = ec2.revoke_security_group_ingress().group_id(&of).security_group_rule_ids(id);
+            let revoke = ec2.revoke_security_group_ingress().group_id(&admitting_group).security_group_rule_ids(id);
             revoke.send().await.ignore(&["InvalidGroup.NotFound", "InvalidSecurityGroupRuleId.NotFound"])?;
         }
     }

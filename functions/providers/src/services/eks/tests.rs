@@ -75,7 +75,7 @@ async fn only_the_tags_of_a_controller_in_the_clusters_vpc_prove_a_load_balancer
     }
     let (mut own, mut other) = (cluster(), cluster());
     own.inventory.add("AWS::ElasticLoadBalancingV2::LoadBalancer", &format!("{ELB}:loadbalancer/app/k8s-web/1"), Course::Stays);
-    other.inventory.of_other.push(format!("{ELB}:loadbalancer/app/k8s-web/1"));
+    other.inventory.other_stack_ids.push(format!("{ELB}:loadbalancer/app/k8s-web/1"));
     for bench in [own, other] {
         assert_eq!(found(&bench, &with_balancer("vpc-1", OF_INGRESS)).await, []);
     }

@@ -60,19 +60,19 @@ fn primary(group: &ReplicationGroup) -> Option<&str> {
 /// A final snapshot of this group that is still being taken. Ebb does not use a complete one, because it may be from an
 /// earlier group with the same name. If the snapshots cannot be listed, Ebb takes a new one.
 async fn under_way(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Option<String> {
-    let of_group = group.cluster_enabled() == Some(true);
-    let of = |snapshot: &Snapshot| match snapshot.cache_cluster_id() {
-        _ if of_group => is_same(snapshot.replication_group_id(), id),
+    let is_sharded = group.cluster_enabled() == Some(true);
+    let is_own = |snapshot: &Snapshot| match snapshot.cache_cluster_id() {
+        _ if is_sharded => is_same(snapshot.replication_group_id(), id),
         Some(member) => group.member_clusters().iter().any(|m| m == member) || primary(group) == Some(member),
         None => false,
     };
     let ours = |snapshot: &&Snapshot| {
         let named = snapshot.snapshot_name().is_some_and(|n| final_snapshot::is_name_of(n, id, LONGEST_OF_CACHE));
-        named && of(snapshot) && snapshot.snapshot_status() == Some("creating")
+        named && is_own(snapshot) && snapshot.snapshot_status() == Some("creating")
     };
     let call = cx.aws.elasticache().describe_snapshots().snapshot_source("user");
     let call =
-        if of_group { call.replication_group_id(id) } else { call.set_cache_cluster_id(primary(group).map(str::to_owned)) };
+        if is_sharded { call.replication_group_id(id) } else { call.set_cache_cluster_id(primary(group).map(str::to_owned)) };
     final_snapshot::search(call.into_paginator().send(), |page| page.snapshots().iter().find(ours)?.snapshot_name.clone()).await
 }
 

@@ -258,9 +258,10 @@ fn only_a_service_that_many_regions_lack_is_missing_after_any_error_of_the_resol
         ProviderError::from(Failure::dispatch_failure(ConnectorError::io(Box::new(DnsError(std::io::Error::other(words))))))
     };
     let on_lambda = unresolved("Device or resource busy (os error 16)");
-    let of_glibc = unresolved("failed to lookup address information: Name or service not known");
+    let with_glibc = unresolved("failed to lookup address information: Name or service not known");
     let status = |status| ProviderError::Call(CallError { status: Some(status), ..CallError::default() });
-    let errors = [of_glibc, on_lambda, status(404), status(408), status(429), status(500), Failure::timeout_error("late").into()];
+    let errors =
+        [with_glibc, on_lambda, status(404), status(408), status(429), status(500), Failure::timeout_error("late").into()];
     for (service, missing) in
         [("DocDBElastic", 3), ("MemoryDB", 3), ("NeptuneGraph", 3), ("RedshiftServerless", 3), ("FSx", 1), ("RDS", 0)]
     {

@@ -24,10 +24,10 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_instance_profile().instance_profile_name(recorded_name(r)?).send().await?;
-    let of = |profile: aws_sdk_iam::types::InstanceProfile| {
+    let to_current = |profile: aws_sdk_iam::types::InstanceProfile| {
         Current::identified(r, millis(profile.create_date()), Some(profile.instance_profile_id()))
     };
-    Ok(answer.instance_profile.map(of).unwrap_or_default())
+    Ok(answer.instance_profile.map(to_current).unwrap_or_default())
 }
 
 pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

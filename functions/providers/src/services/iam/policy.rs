@@ -76,8 +76,8 @@ impl<'r> Inline<'r> {
                 return Err(ProviderError::skip(Code::MissingAddress, "the policy names no role, group or user in state"));
             }
         }
-        let of = Option::unwrap_or_default;
-        Ok(Inline { name, roles: of(roles), groups: of(groups), users: of(users) })
+        let or_empty = Option::unwrap_or_default;
+        Ok(Inline { name, roles: or_empty(roles), groups: or_empty(groups), users: or_empty(users) })
     }
 }
 

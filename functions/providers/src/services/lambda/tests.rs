@@ -150,7 +150,7 @@ async fn a_function_on_managed_instances_is_polled_until_it_is_gone() {
 
 #[tokio::test]
 async fn the_function_of_a_journal_is_proven_by_its_arn_and_its_last_change() {
-    let of_journal = |token: Option<String>| {
+    let journal_bench = |token: Option<String>| {
         let mut bench = Bench::new("AWS::Lambda::Function", "orders", json!({}));
         bench.resource.remnant = Some(Remnant {
             origin: Origin::Journal,
@@ -171,14 +171,14 @@ async fn the_function_of_a_journal_is_proven_by_its_arn_and_its_last_change() {
     };
     let (token, created) = (Some(format!("{ARN}@1797612000123")), "2026-12-18T16:40:00.123+0000");
     let script = changed(created).on(&["DELETE", "/functions/orders"], 204, "");
-    assert_eq!(of_journal(token.clone()).delete(&script).await, Ok(Progress::DELETED));
+    assert_eq!(journal_bench(token.clone()).delete(&script).await, Ok(Progress::DELETED));
     script.assert_done();
 
     for (token, at) in [(token.clone(), "2026-12-18T16:40:00.124+0000"), (token.clone(), "some day"), (None, created)] {
-        assert_eq!(of_journal(token).delete(&changed(at)).await.unwrap_err().reason, Code::Unproven, "{at}");
+        assert_eq!(journal_bench(token).delete(&changed(at)).await.unwrap_err().reason, Code::Unproven, "{at}");
     }
     let gone = Script::new().json_error(&["GET", "/functions/orders"], NOT_FOUND, "not there");
-    assert_eq!(of_journal(token).delete(&gone).await, Ok(Progress::AlreadyGone));
+    assert_eq!(journal_bench(token).delete(&gone).await, Ok(Progress::AlreadyGone));
 }
 
 #[tokio::test]

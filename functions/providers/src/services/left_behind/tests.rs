@@ -57,7 +57,7 @@ async fn an_instance_leaves_the_volumes_that_outlive_it_and_that_no_state_record
         let mut bench = Bench::new(resource_type, "i-1", json!({}));
         bench.run.options.remove_protection = true;
         bench.inventory.add("AWS::EC2::Volume", "vol-own", Course::Stays);
-        bench.inventory.of_other.push("vol-other".into());
+        bench.inventory.other_stack_ids.push("vol-other".into());
         let script = instances().answering("DescribeAutoScalingGroups", &groups).answering("DescribeInstanceAttribute", "");
         assert_eq!(left(&bench, script).await, ["AWS::EC2::Volume vol-data"], "{resource_type}");
     }

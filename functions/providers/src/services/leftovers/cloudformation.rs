@@ -73,7 +73,7 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let stack = if has_let_go { None } else { resources.first().map(|any| any.stack_name().unwrap_or("without a name")) };
     let retained = own.filter(|own| status == Some(&ResourceStatus::DeleteSkipped) && is_same_resource(r, own));
     Ok(Standing {
-        of_same_stack: fingerprints(&resources),
+        stack_fingerprints: fingerprints(&resources),
         stack_id: resources.first().and_then(|any| any.stack_id.clone()),
         is_stack_cut_off,
         claim: stack.map(claim_of),
@@ -100,7 +100,7 @@ pub(crate) async fn tree(stack_id: &str, cx: &Cx<'_>) -> Result<Standing> {
             tree.claim = resources.first().and_then(StackResource::stack_name).map(claim_of);
         }
         tree.is_stack_cut_off |= resources.is_empty() || resources.len() >= MOST_DESCRIBED;
-        tree.of_same_stack.extend(fingerprints(&resources));
+        tree.stack_fingerprints.extend(fingerprints(&resources));
         for nested in resources.iter().filter(|found| found.resource_type() == Some(NESTED_STACK) && !has_let_go(found)) {
             unread.extend(nested.physical_resource_id.clone());
         }

@@ -31,9 +31,9 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
         name if ebb_catalog::copies::is_copy(name) => return copies::standing(r, cx).await,
         _ => {}
     }
-    let of_stack = cloudformation::owner(r, cx).await.map_err(ProviderError::about_another_resource)?;
-    if of_stack.claim.is_some() {
-        return Ok(of_stack);
+    let in_cloudformation = cloudformation::owner(r, cx).await.map_err(ProviderError::about_another_resource)?;
+    if in_cloudformation.claim.is_some() {
+        return Ok(in_cloudformation);
     }
     let claim = match r.resource_type.as_str() {
         "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
@@ -42,7 +42,7 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let tags = if claim.is_some() { Tags::new() } else { tags::read(r, cx).await? };
     let is_free_table = claim.is_none() && r.resource_type == "AWS::DynamoDB::Table";
     let unlisted_copies = if is_free_table { super::dynamodb::replicas(r, cx).await? } else { None };
-    Ok(Standing { claim, unlisted_copies, tags, ..of_stack })
+    Ok(Standing { claim, unlisted_copies, tags, ..in_cloudformation })
 }
 
 fn shared_with(accounts: &[String]) -> Option<String> {

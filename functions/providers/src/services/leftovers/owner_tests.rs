@@ -104,7 +104,7 @@ async fn a_tree_has_its_root_and_the_siblings_that_answer() {
         };
         let script = script.query(&["StackName=left"], "DescribeStackResources", &stack_of(&[(queue, "of-left")]));
         let tree = Bench::new(queue, "any", json!({})).tree("left", &script).await;
-        let owned = ["of-root", "of-left", "of-right"].map(|id| tree.of_same_stack.contains(&fingerprint(queue, "Any", id)));
+        let owned = ["of-root", "of-left", "of-right"].map(|id| tree.stack_fingerprints.contains(&fingerprint(queue, "Any", id)));
         assert_eq!((owned, tree.is_stack_cut_off), ([true, true, has_answer], !has_answer));
     }
 }

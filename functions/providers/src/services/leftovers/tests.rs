@@ -102,18 +102,19 @@ async fn a_confirmed_log_group_stays_while_any_function_writes_to_it() {
 
 #[test]
 fn a_policy_shares_with_other_accounts_and_with_everyone() {
-    let of = |effect: &str, principal, condition| {
+    let admitted_by = |effect: &str, principal, condition| {
         admitted(&json!({"Statement": [{"Effect": effect, "Principal": principal, "Condition": condition}]}), "123456789012")
     };
     let others = json!({"AWS": ["arn:aws:iam::123456789012:root", "arn:aws:iam::210987654321:role/R", "111111111111"]});
-    assert_eq!(of("Allow", others.clone(), json!(null)), ["111111111111", "210987654321"]);
-    assert!(of("Deny", others, json!(null)).is_empty());
-    assert_eq!(of("Allow", json!("*"), json!({"StringEquals": {"aws:PrincipalOrgID": "o-1"}})), ["all"]);
-    assert!(of("Allow", json!({"AWS": "*"}), json!({"StringEquals": {"kms:CallerAccount": "123456789012"}})).is_empty());
-    let callers = |operator: &str, accounts| of("Allow", json!("*"), json!({operator: {"aws:PrincipalAccount": accounts}}));
+    assert_eq!(admitted_by("Allow", others.clone(), json!(null)), ["111111111111", "210987654321"]);
+    assert!(admitted_by("Deny", others, json!(null)).is_empty());
+    assert_eq!(admitted_by("Allow", json!("*"), json!({"StringEquals": {"aws:PrincipalOrgID": "o-1"}})), ["all"]);
+    assert!(admitted_by("Allow", json!({"AWS": "*"}), json!({"StringEquals": {"kms:CallerAccount": "123456789012"}})).is_empty());
+    let callers =
+        |operator: &str, accounts| admitted_by("Allow", json!("*"), json!({operator: {"aws:PrincipalAccount": accounts}}));
     assert_eq!(callers("StringEquals", json!(["123456789012", "111111111111"])), ["111111111111"]);
     assert_eq!(callers("StringNotEquals", json!("123456789012")), ["all"]);
-    assert!(of("Allow", json!({"Service": "logs.amazonaws.com"}), json!(null)).is_empty());
+    assert!(admitted_by("Allow", json!({"Service": "logs.amazonaws.com"}), json!(null)).is_empty());
     let single = json!({"Statement": {"Effect": "Allow", "NotPrincipal": {"AWS": "111111111111"}}});
     assert_eq!(admitted(&single, "123456789012"), ["all"]);
 }

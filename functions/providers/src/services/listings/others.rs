@@ -192,7 +192,10 @@ async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     while let Some(page) = pages.try_next().await? {
         listing.count_page()?;
         for one in page.backups() {
-            let source = one.file_system().and_then(|of| of.file_system_id()).or(one.volume().and_then(|of| of.file_system_id()));
+            let source = one
+                .file_system()
+                .and_then(|origin| origin.file_system_id())
+                .or(one.volume().and_then(|origin| origin.file_system_id()));
             let is_automatic = one.r#type() == Some(&BackupType::Automatic);
             listing.items.push(ListedItem::new(one.backup_id(), one.kms_key_id()).copy_of(source, is_automatic));
         }

@@ -60,7 +60,8 @@ fn holds(instance: &DbInstance, cluster: &str, r: &Resource) -> bool {
         "AWS::Neptune::DBCluster" => "neptune",
         _ => "aurora",
     };
-    is_same(instance.db_cluster_identifier(), cluster) && instance.engine().is_some_and(|of| of.starts_with(engine))
+    is_same(instance.db_cluster_identifier(), cluster)
+        && instance.engine().is_some_and(|its_engine| its_engine.starts_with(engine))
 }
 
 /// AWS refuses an instance that it is still creating, and the next call tries again.

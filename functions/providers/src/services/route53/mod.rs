@@ -35,13 +35,13 @@ fn batches(sets: Vec<ResourceRecordSet>) -> Vec<Vec<ResourceRecordSet>> {
     let (mut batches, mut batch) = (Vec::new(), Vec::new());
     let (mut records, mut characters) = (0, 0);
     for set in sets {
-        let of_set = set.resource_records().len().max(1);
+        let in_set = set.resource_records().len().max(1);
         let in_values: usize = set.resource_records().iter().map(|record| record.value().chars().count()).sum();
-        if !batch.is_empty() && (records + of_set > MAX_RECORDS || characters + in_values > MAX_CHARACTERS) {
+        if !batch.is_empty() && (records + in_set > MAX_RECORDS || characters + in_values > MAX_CHARACTERS) {
             batches.push(std::mem::take(&mut batch));
             (records, characters) = (0, 0);
         }
-        (records, characters) = (records + of_set, characters + in_values);
+        (records, characters) = (records + in_set, characters + in_values);
         batch.push(set);
     }
     batches.extend((!batch.is_empty()).then_some(batch));

@@ -152,7 +152,7 @@ async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx
         let delete = cx.aws.s3().delete_objects().bucket(bucket.name).delete(delete);
         let answer = delete.set_expected_bucket_owner(bucket.owner(cx)).send().await?;
         failures.extend(answer.errors().iter().map(|error| CallError {
-            of_another_resource: true,
+            is_about_another_resource: true,
             ..CallError::inside(error.code().unwrap_or_default(), error.message().unwrap_or_default())
         }));
     }

@@ -63,8 +63,8 @@ mod tests {
 
     #[tokio::test]
     async fn another_identity_is_a_change() {
-        let of_another_account = live().query_error(GET, "NoSuchCloudFrontOriginAccessIdentity", "no");
-        for script in [live().on(GET, 200, identity("b2")), of_another_account] {
+        let in_another_account = live().query_error(GET, "NoSuchCloudFrontOriginAccessIdentity", "no");
+        for script in [live().on(GET, 200, identity("b2")), in_another_account] {
             let answer = bench().next(script).await;
             assert!(matches!(answer, Ok(Progress::Skipped { reason: Code::Changed, .. })), "{answer:?}");
         }

@@ -22,7 +22,7 @@ pub(crate) async fn instances<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
         let name = format!("{id} (registered instance)");
         let blocker = match ecs_service(&instance) {
             Some(_) if cx.since(cx.started_at) >= ECS_MAX_WAIT => unrecorded::ending(name, DEREGISTERS, r, cx),
-            Some(of) => FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, of),
+            Some(ecs_arn) => FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, ecs_arn),
             None => {
                 let blocker = unrecorded::ending(name, DEREGISTERS, r, cx);
                 blocker.resource("AWS::ServiceDiscovery::Instance", format!("{service}|{id}"))
@@ -54,9 +54,10 @@ async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Op
         return Ok(Some(FoundBlocker::new(Class::Own, name)));
     }
     // ECS deletes it some minutes after its own service.
-    if let Some(of) = service.description().and_then(|text| text.strip_prefix(SERVICE_CONNECT)).filter(|of| of.contains(":ecs:"))
+    if let Some(ecs_arn) =
+        service.description().and_then(|text| text.strip_prefix(SERVICE_CONNECT)).filter(|ecs_arn| ecs_arn.contains(":ecs:"))
     {
-        return Ok(Some(FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, of)));
+        return Ok(Some(FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, ecs_arn)));
     }
     let Some(instances) = instances_of(id, cx).await.map(Some).or_else(unless_missing)? else { return Ok(None) };
     let is_foreign = service.created_by_account().is_some_and(|account| account != cx.run.account)

@@ -68,7 +68,7 @@ mod tests {
     }
 
     fn running(script: Script) -> Script {
-        let execution = |name: &str, of: &str| json!({"executionArn": format!("arn:{name}"), "stateMachineArn": of, "name": name, "status": "RUNNING", "startDate": 1});
+        let execution = |name: &str, machine: &str| json!({"executionArn": format!("arn:{name}"), "stateMachineArn": machine, "name": name, "status": "RUNNING", "startDate": 1});
         let executions = [execution("order-17", ARN), execution("other", &format!("{ARN}-2"))];
         script.json(&["ListExecutions", ARN, "RUNNING"], 200, json!({"executions": executions}))
     }

@@ -57,8 +57,8 @@ pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut Chos
 /// Whether the state that has left the entry is deleted or deployed again. A teardown writes its list first, so until then the
 /// deleted writer would count as a deployed one, and two such stacks would hand a group over to each other.
 fn is_life_over(run: &Run, entry: &Entry, states: &AllStates) -> bool {
-    let mut of_stack = states_in_same_place(run, states).filter(|state| state.listed.stack == entry.origin().0);
-    of_stack.all(|state| state.summary().and_then(StateSummary::deployed_at).is_some_and(|at| at > entry.left_at))
+    let mut origin_states = states_in_same_place(run, states).filter(|state| state.listed.stack == entry.origin().0);
+    origin_states.all(|state| state.summary().and_then(StateSummary::deployed_at).is_some_and(|at| at > entry.left_at))
 }
 
 /// Whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too.
@@ -71,6 +71,6 @@ fn is_deployed(run: &Run, stack: &str, states: &AllStates) -> bool {
 
 /// The states under the prefix of the run that may be of its region.
 fn states_in_same_place<'a>(run: &'a Run, states: &'a AllStates) -> impl Iterator<Item = &'a IndexedState> {
-    let of_prefix = states.states.iter().filter(move |(prefix, _)| *prefix == run.prefix).map(|(_, state)| state);
-    of_prefix.filter(move |state| state.listed.region.as_ref().is_none_or(|region| *region == run.region))
+    let under_prefix = states.states.iter().filter(move |(prefix, _)| *prefix == run.prefix).map(|(_, state)| state);
+    under_prefix.filter(move |state| state.listed.region.as_ref().is_none_or(|region| *region == run.region))
 }

@@ -30,7 +30,7 @@ use crate::marks::{ended_uses, retainers};
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::{Survey, after_repair};
 
-/// What the bucket has besides the list. A sweep reads it once for all its lists.
+/// What the bucket has in addition to the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
     pub(crate) states: AllStates,
     lists: AllLists,
@@ -76,12 +76,14 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     if let Some(choice) = &mut survey.choice {
         Box::pin(try_options(at, choice, &list, &around, state_key.as_deref(), gone)).await?;
     }
-    let is_nested = |of: &StackKey| nesting::is_nested_in(&of.stack, &run.stack) && of.sibling(&run.stack) == key;
-    let nested = around.lists.readable().iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
-    survey.warnings.extend(nested.map(|(of, _)| {
+    let is_nested =
+        |list_key: &StackKey| nesting::is_nested_in(&list_key.stack, &run.stack) && list_key.sibling(&run.stack) == key;
+    let nested =
+        around.lists.readable().iter().filter(|(list_key, list)| is_nested(list_key) && list.open(clock.now()).next().is_some());
+    survey.warnings.extend(nested.map(|(list_key, _)| {
         text::display(&format!(
             "the nested stack {} was torn down alone, and has a list of its own: name it, or use a sweep",
-            of.stack
+            list_key.stack
         ))
     }));
     Ok(Some(survey))
@@ -219,8 +221,8 @@ fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
 
 /// The marks that can make an entry stay.
 fn marks_of(run: &Run, choice: &ebb_engine::leftovers::LeftoversOfRun, node: &Node) -> Vec<String> {
-    let of_key = choice.entries.get(&node.id).into_iter().flat_map(ChosenLeftovers::key_marks);
-    retained::keys_of(run, node).into_iter().chain(of_key).collect()
+    let key_marks = choice.entries.get(&node.id).into_iter().flat_map(ChosenLeftovers::key_marks);
+    retained::keys_of(run, node).into_iter().chain(key_marks).collect()
 }
 
 /// Returns the entries of the marks, by the ID of each leftover.
@@ -233,10 +235,13 @@ async fn add_marks(
     let Neighbourhood { bucket, run, .. } = at;
     let unwritten = Box::pin(after_repair::find(at, &around.marks)).await?;
     let nodes = choice.listed.nodes(&run.stack);
-    let of_node =
+    let node_marks =
         |node: &Node| Vec::from_iter(marks_of(run, &choice.listed, node).into_iter().map(|path| (node.id.clone(), path)));
-    let paths: Vec<(String, String)> =
-        nodes.iter().flat_map(of_node).filter(|(_, path)| around.marks.may_have(path) || unwritten.contains_key(path)).collect();
+    let paths: Vec<(String, String)> = nodes
+        .iter()
+        .flat_map(node_marks)
+        .filter(|(_, path)| around.marks.may_have(path) || unwritten.contains_key(path))
+        .collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     let mut marked: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     for ((id, path), holders) in paths.iter().zip(try_at_once(reads).await?) {
@@ -252,8 +257,8 @@ async fn add_marks(
         marked.entry(id.clone()).or_default().extend(counting);
     }
     // These end with the data, also for the keys of other stacks.
-    let of_keys = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), retained::mark_of_key(&run.region, id)]);
-    let of_keys: Vec<String> = of_keys.collect();
-    choice.listed.marks.extend(of_keys);
+    let key_marks = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), retained::mark_of_key(&run.region, id)]);
+    let key_marks: Vec<String> = key_marks.collect();
+    choice.listed.marks.extend(key_marks);
     Ok(marked)
 }

@@ -200,10 +200,10 @@ impl Lists<'_> {
             for (stack, entry) in still_left.among(&all, deps.services.clock.now()).await? {
                 open.entry(stack).or_default().insert(entry.key());
             }
-            let listed = all.into_iter().map(|of| ListOfStack {
-                still_left: open.remove(&of.stack).unwrap_or_default(),
-                list: of.list.map_err(unusable),
-                stack: of.stack,
+            let listed = all.into_iter().map(|stack_list| ListOfStack {
+                still_left: open.remove(&stack_list.stack).unwrap_or_default(),
+                list: stack_list.list.map_err(unusable),
+                stack: stack_list.stack,
                 prospect: Prospect::Unknown,
                 fates: None,
             });

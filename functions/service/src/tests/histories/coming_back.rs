@@ -324,9 +324,9 @@ async fn a_failed_push_gives_the_snapshot_of_that_life_more_time_too() {
     let create = TriedCreate { id: table.id.clone(), resource_type: TABLE.to_owned(), physical_id: None, at: push.ended_at() };
     let snapshot = Entry { kind: Kind::FinalSnapshot, ..table.clone() };
     let mut list = List::default();
-    let of_earlier_life = Entry { run_id: "0".to_owned(), ..snapshot.clone() };
-    let of_partial_run = Entry { id: format!("{}Reports", snapshot.id), ..of_earlier_life.clone() };
-    list.entries.extend([table, snapshot, of_earlier_life, of_partial_run]);
+    let earlier_entry = Entry { run_id: "0".to_owned(), ..snapshot.clone() };
+    let partial_entry = Entry { id: format!("{}Reports", snapshot.id), ..earlier_entry.clone() };
+    list.entries.extend([table, snapshot, earlier_entry, partial_entry]);
     list.note_tried(&create);
     assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.last_wanted() == create.at)), [true, true, false, true]);
 }
@@ -412,8 +412,8 @@ async fn a_script_knows_its_data_after_a_saving_an_import_their_teardown_and_a_s
     let (mut preview, _) = swept().await;
     let (known, old) = (known_data(&preview.ways_back().await), preview.entry(TABLE).await);
     assert_eq!(preview.other_data(&[]).await.len(), 3);
-    let of_leftovers = run(&preview.stack, REGION, json!({"onlyLeftovers": true}));
-    preview.run(Run { retain_resources: vec![old.origin().1.to_owned()], ..of_leftovers }).await;
+    let leftovers_run = run(&preview.stack, REGION, json!({"onlyLeftovers": true}));
+    preview.run(Run { retain_resources: vec![old.origin().1.to_owned()], ..leftovers_run }).await;
     assert!(preview.entry(TABLE).await.is_saved());
     assert_eq!(preview.other_data(&known).await, [""; 0]);
     preview.record_table(&old, &old.physical_id);

@@ -14,8 +14,8 @@ async fn a_retained_nested_stack_holds_its_key_until_its_state_is_gone() {
     assert!(deleted(&tear_down(&fixture, run("S", REGION, all()), &[]).await).is_empty());
     assert_eq!(listed(&fixture).len(), 2);
 
-    let of_inner = tear_down(&fixture, run("S~Inner", REGION, json!({"allowNestedChild": true})), &[]).await;
-    assert_eq!(deleted(&of_inner), ["Orders"]);
+    let inner_record = tear_down(&fixture, run("S~Inner", REGION, json!({"allowNestedChild": true})), &[]).await;
+    assert_eq!(deleted(&inner_record), ["Orders"]);
     tear_down(&fixture, run("S", REGION, all()), &["S~Inner/Orders"]).await;
     assert_eq!(listed(&fixture), [format!("{} waitingPeriod", KEYS[0])]);
 }

@@ -38,17 +38,17 @@ async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained
     let mut by_condition = policy("Allow", "*");
     by_condition["Statement"][0]["Condition"] = json!({"ArnEquals": {"aws:PrincipalArn": [ROLE]}});
     let bucket = row("AWS::S3::Bucket", "photos", json!({}), &[]);
-    let of_bucket = row("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos", "PolicyDocument": allowed}), &["Data"]);
+    let bucket_policy = row("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos", "PolicyDocument": allowed}), &["Data"]);
     let as_text = json!({"SecretId": SECRET, "ResourcePolicy": allowed.to_string()});
-    let of_secret = row("AWS::SecretsManager::ResourcePolicy", SECRET, as_text, &["Data"]);
+    let secret_policy = row("AWS::SecretsManager::ResourcePolicy", SECRET, as_text, &["Data"]);
     let key = row("AWS::KMS::Key", "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f", json!({"KeyPolicy": allowed}), &[]);
     for (resources, who) in [
         (json!({"Data": table(allowed)}), "Reader"),
         (json!({"Data": table(by_condition)}), "Reader"),
         (json!({"Data": table(policy("Allow", "arn:aws:iam::123456789012:user/jo"))}), "Person"),
         (json!({"Data": key}), "Reader"),
-        (json!({"Data": bucket, "Policy": of_bucket}), "Reader"),
-        (json!({"Data": row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]), "Policy": of_secret}), "Reader"),
+        (json!({"Data": bucket, "Policy": bucket_policy}), "Reader"),
+        (json!({"Data": row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]), "Policy": secret_policy}), "Reader"),
         (json!({"Data": bucket, "Grant": grant("arn:aws:s3:::photos/*")}), "Reader"),
     ] {
         let fixture = with_prod(resources.clone());
@@ -78,12 +78,12 @@ async fn a_second_teardown_retains_it_although_the_first_has_deleted_the_policy(
 #[tokio::test(start_paused = true)]
 async fn so_is_data_that_another_account_may_read() {
     let statement = |principal: &str, action: &str| json!({"Effect": "Allow", "Principal": {"AWS": principal}, "Action": action});
-    let of_organization =
+    let for_organization =
         with(statement("*", "s3:GetObject"), "Condition", json!({"StringEquals": {"aws:PrincipalOrgID": "o-a1b2c3d4e5"}}));
     for (statement, left) in [
         (statement("arn:aws:iam::210987654321:root", "s3:GetObject"), &["Data"][..]),
         (statement("210987654321", "s3:*"), &["Data"]),
-        (of_organization, &["Data"]),
+        (for_organization, &["Data"]),
         // CDK writes these two for the access logs of a load balancer, and for an origin access identity.
         (statement("arn:aws:iam::127311923021:root", "s3:PutObject"), &[]),
         (statement("arn:aws:iam::cloudfront:user/CloudFront Origin Access Identity E1", "s3:GetObject"), &[]),

@@ -160,7 +160,8 @@ async fn no_choice_retains_the_item_of_another_stack() {
 #[tokio::test(start_paused = true)]
 async fn a_pool_that_stays_has_its_groups_and_users_afterwards() {
     let pool = "us-east-1_AbCdEfGhI";
-    let part = |of: &str, name: &str| row(of, &format!("{pool}|{name}"), json!({"UserPoolId": pool}), &["Users"]);
+    let part =
+        |resource_type: &str, name: &str| row(resource_type, &format!("{pool}|{name}"), json!({"UserPoolId": pool}), &["Users"]);
     let resources = json!({
         "Users": with(row("AWS::Cognito::UserPool", pool, json!({}), &[]), "deletionPolicy", json!("Retain")),
         "Admins": part("AWS::Cognito::UserPoolGroup", "admins"),

@@ -147,8 +147,8 @@ async fn a_schedule_confirms_no_resource_but_a_person_who_copies_its_input_can()
     let plain = json!({"stack": "Old", "region": "us-east-1", "confirm": "Old", "Comment": STAMP});
     let mut confirming = plain.clone();
     confirming["confirmResources"] = json!(["Own"]);
-    for (of_schedule, is_refused) in [(&confirming, true), (&plain, false)] {
-        let (fixture, _) = installed(TOPIC, vec![schedule(Starts::Teardown, of_schedule)]);
+    for (schedule_input, is_refused) in [(&confirming, true), (&plain, false)] {
+        let (fixture, _) = installed(TOPIC, vec![schedule(Starts::Teardown, schedule_input)]);
         let answer = fixture.check(confirming.clone()).await;
         assert_eq!(answer.next == CheckNext::Refuse, is_refused, "{answer:?}");
     }

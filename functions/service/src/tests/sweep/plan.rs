@@ -34,10 +34,11 @@ async fn a_stack_that_the_plan_did_not_count_stays_and_fails_the_sweep() {
     let guarded =
         json!({"result": "DryRun", "runId": "r", "message": "Files has data", "plan": {"guarded": [{"id": "Web/Files"}]}});
     let locked = json!({"result": "DryRun", "runId": "r", "plan": {}, "warningKinds": {"Locked": "the stack is locked"}});
-    for (of_web, outlook) in [(guarded, "Refused"), (locked, "Waits"), (json!({"result": "AccessDenied"}), "Refused")] {
+    for (web_output, outlook) in [(guarded, "Refused"), (locked, "Waits"), (json!({"result": "AccessDenied"}), "Refused")] {
         let fixture = bucket(&[importing(stack("Web", 9, &[]), "Net"), stack("Net", 9, &[]), stack("Free", 9, &[])]);
         let select = json!({"names": ["*"]});
-        let plan = dry_run(&fixture, &select, |input| if input["stack"] == "Web" { of_web.clone() } else { clean(input) }).await;
+        let plan =
+            dry_run(&fixture, &select, |input| if input["stack"] == "Web" { web_output.clone() } else { clean(input) }).await;
         assert_eq!(["Web", "Net", "Free"].map(|stack| plan.entry(stack)["plan"]["outlook"].clone()), [outlook, "Waits", "Goes"]);
         let night = night(&fixture, 1, bound(&select, &plan), clean).await;
         assert_eq!((night.result(), night.started()), ("Partial", vec!["Free"]));

@@ -41,8 +41,8 @@ async fn a_neighbour_that_shares_a_resource_is_read_after_its_lock_each_time() {
     let fixture = bucket(&[stack("A", 9, &[]), sharing]);
     calls_of_a_plan(&fixture, "A").await;
     fixture.check(json!({"stack": "A", "region": "us-east-1", "confirm": "A"})).await;
-    let of_neighbour: Vec<String> = fixture.calls().into_iter().filter(|call| call.starts_with("GET cdkd/B/")).collect();
-    assert_eq!(of_neighbour, ["GET cdkd/B/us-east-1/lock.json", "GET cdkd/B/us-east-1/state.json"]);
+    let neighbour_reads: Vec<String> = fixture.calls().into_iter().filter(|call| call.starts_with("GET cdkd/B/")).collect();
+    assert_eq!(neighbour_reads, ["GET cdkd/B/us-east-1/lock.json", "GET cdkd/B/us-east-1/state.json"]);
 }
 
 #[tokio::test(start_paused = true)]

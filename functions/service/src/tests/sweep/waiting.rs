@@ -288,7 +288,7 @@ async fn next(fixture: &Fixture, sweep: &Sweep, last: &WaveAnswer, ends: impl Fn
 
 #[tokio::test(start_paused = true)]
 async fn a_stack_of_a_cycle_is_torn_down_once_more_unless_the_other_failed_or_it_was_deployed() {
-    for (of_b, is_deployed, end_of_a) in
+    for (result_of_b, is_deployed, end_of_a) in
         [(RunResult::Deleted, false, "Deleted"), (RunResult::Partial, false, "Partial"), (RunResult::Deleted, true, "Refused")]
     {
         let fixture = cycle();
@@ -299,7 +299,7 @@ async fn a_stack_of_a_cycle_is_torn_down_once_more_unless_the_other_failed_or_it
         let metadata = if is_deployed { BTreeMap::new() } else { Deployment { at: OLD, ..Deployment::default() }.metadata() };
         let trimmed = Put { metadata, ..Put::json(with(naming("A", "x"), "lastModified", T.into()).to_string()) };
         fixture.bucket.put(&key("A"), trimmed, When::Always).await.unwrap();
-        let second = next(&fixture, &sweep, &first, |stack| if stack == "A" { RunResult::Partial } else { of_b }).await;
+        let second = next(&fixture, &sweep, &first, |stack| if stack == "A" { RunResult::Partial } else { result_of_b }).await;
         if end_of_a == "Deleted" {
             assert_eq!((stacks(&second), &second.items[0].request["expectedLastModified"]), (vec!["A"], &json!(T)));
             assert_ne!(second.items[0].name, first.items[0].name);
@@ -532,21 +532,21 @@ async fn a_plan_is_not_clean_if_only_a_mark_would_protect_the_key_of_another_mem
     let function = row("AWS::Lambda::Function", "trigger", json!({"KmsKeyArn": arn}));
     let topic = row("AWS::SNS::Topic", TOPIC, json!({"KmsMasterKeyId": arn}));
     let table = row("AWS::DynamoDB::Table", "orders", json!({"SSESpecification": {"KMSMasterKeyId": arn}}));
-    for (user, of_user, of_key, is_clean) in [
+    for (user, user_policy, key_policy, is_clean) in [
         (&function, "Retain", "Delete", false),
         (&topic, "Retain", "Delete", false),
         (&function, "Delete", "Delete", true),
         (&function, "Retain", "Retain", true),
         (&table, "Retain", "Delete", true),
     ] {
-        let keys = state(json!({"Key": with(row("AWS::KMS::Key", KEY, json!({})), "deletionPolicy", of_key.into())}));
-        let auth = state(json!({"User": with(user.clone(), "deletionPolicy", of_user.into())}));
+        let keys = state(json!({"Key": with(row("AWS::KMS::Key", KEY, json!({})), "deletionPolicy", key_policy.into())}));
+        let auth = state(json!({"User": with(user.clone(), "deletionPolicy", user_policy.into())}));
         let fixture = bucket(&[], &[("Keys", keys), ("Auth", auth)]);
         let mut run = run("Auth", "us-east-1", json!({"dryRun": true}));
         run.goes_with = vec!["Keys".into()];
         let output = Segment::new(&fixture, run).plan_after_checks().await.output;
         let result = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
-        assert_eq!(result.is_clean_plan(), is_clean, "{user} {of_user} {of_key}: {result:?}");
+        assert_eq!(result.is_clean_plan(), is_clean, "{user} {user_policy} {key_policy}: {result:?}");
         assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Keys/Key")));
     }
 }

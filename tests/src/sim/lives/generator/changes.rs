@@ -81,9 +81,9 @@ impl Generator {
 
     /// The table, the bucket and the function have the same names in each life, so a life adopts what the last one has left.
     fn deploy_anew(&mut self, stack: &str) {
-        let (mut template, of) = (Vec::new(), key_of(stack).stack);
+        let (mut template, stack_name) = (Vec::new(), key_of(stack).stack);
         let key = self.credential(parts::key, "Key", &mut template);
-        let (table, bucket) = (parts::table(&format!("{of}Orders")), parts::bucket(&format!("{of}Files")));
+        let (table, bucket) = (parts::table(&format!("{stack_name}Orders")), parts::bucket(&format!("{stack_name}Files")));
         if self.is_free(&table.id()) && self.rng.chance(700) {
             let table = match self.rows.get(&table.id()) {
                 Some(old) if self.story.exists(old) => old.clone(),
@@ -104,7 +104,7 @@ impl Generator {
             template.push(database);
         }
         if self.rng.chance(700) {
-            let function = parts::function(&format!("{of}Api"));
+            let function = parts::function(&format!("{stack_name}Api"));
             let is_store =
                 |id: &Id| id.is(TABLE) || id.is(BUCKET) || id.resource_type.starts_with("AWS::RDS::") && !self.is_member(id);
             let store = self.any(|id| is_store(id) && !self.is_ending(id));
@@ -148,7 +148,9 @@ impl Generator {
 
     /// A stack imports one resource, without what that needs or what needs it.
     fn import(&mut self, stack: &str) {
-        let is_whole = |id: &Id| [TABLE, BUCKET, KEY, SECRET, DATABASE].iter().any(|of| id.is(of)) && !self.is_member(id);
+        let is_whole = |id: &Id| {
+            [TABLE, BUCKET, KEY, SECRET, DATABASE].iter().any(|resource_type| id.is(resource_type)) && !self.is_member(id)
+        };
         let Some(part) = self.any(|id| is_whole(id) && self.is_free(id)) else { return };
         self.story.import(stack, &self.policy(&part, if part.id().is(DATABASE) { "Snapshot" } else { "Delete" }));
         self.story.sim.count(if part.id().is(KEY) || part.id().is(SECRET) {
@@ -162,7 +164,8 @@ impl Generator {
     /// A leftover of one of these types, and a stack whose list has it.
     fn leftover(&self, types: &[&str]) -> Option<(Part, String)> {
         let list_of = |id: &Id| self.oracle.known[id].entries.keys().next_back().cloned();
-        let is_meant = |id: &Id| types.iter().any(|of| id.is(of)) && !self.is_member(id) && self.is_free(id);
+        let is_meant =
+            |id: &Id| types.iter().any(|resource_type| id.is(resource_type)) && !self.is_member(id) && self.is_free(id);
         let part = self.any(|id| is_meant(id) && list_of(id).is_some())?;
         list_of(&part.id()).map(|list| (part, list))
     }

@@ -54,8 +54,8 @@ impl Generator {
         }
         let is_calm = self.judge(stack, |story| story.tear_down(stack, options));
         if self.story.has_state(stack) {
-            let of_unread = STACKS.map(|other| mark_of_unread(&key_of(other)));
-            self.unlisted_marks.extend(self.story.stored().into_iter().filter(|path| of_unread.contains(path)));
+            let unread_marks = STACKS.map(|other| mark_of_unread(&key_of(other)));
+            self.unlisted_marks.extend(self.story.stored().into_iter().filter(|path| unread_marks.contains(path)));
         } else {
             self.oracle.ended(stack, began, delete_retained, is_calm);
         }

@@ -21,7 +21,9 @@ impl Generator {
     /// Mostly data of the stacks whose names begin with `start`, which the next run is about.
     fn wanted(&self, start: &str) -> Option<Wanted> {
         let start = if self.rng.chance(800) { start } else { "" };
-        let is_data = |id: &Id| [TABLE, KEY, "AWS::S3::Bucket"].iter().any(|of| id.is(of)) && !self.oracle.known[id].is_orphan;
+        let is_data = |id: &Id| {
+            [TABLE, KEY, "AWS::S3::Bucket"].iter().any(|resource_type| id.is(resource_type)) && !self.oracle.known[id].is_orphan
+        };
         let part = self.any(|id| is_data(id) && self.stack_of(id).is_some_and(|stack| stack.starts_with(start)))?;
         let stack = self.stack_of(&part.id())?;
         Some(Wanted { is_deployed: self.oracle.record_of(&part.id()).is_some(), stack, part })

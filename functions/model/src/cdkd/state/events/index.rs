@@ -54,8 +54,8 @@ pub fn with_run(old: &[u8], key: &StackKey, run: &RunEvents) -> Result<NewIndex,
 pub fn failed_teardowns(index: &[u8]) -> Vec<String> {
     let runs: Vec<Value> = member(index, "runs").unwrap_or_default();
     let failed = runs.iter().filter(|run| run["command"] == "destroy").take_while(|run| run["result"] != "SUCCEEDED");
-    let of_ebb = failed.filter(|run| run["cdkdVersion"].as_str().is_some_and(|version| version.starts_with("ebb/")));
-    of_ebb.filter_map(|run| run["runId"].as_str()).filter(|id| is_run_id(id)).map(str::to_owned).collect()
+    let ebb_runs = failed.filter(|run| run["cdkdVersion"].as_str().is_some_and(|version| version.starts_with("ebb/")));
+    ebb_runs.filter_map(|run| run["runId"].as_str()).filter(|id| is_run_id(id)).map(str::to_owned).collect()
 }
 
 fn entry(run: &RunEvents) -> Result<Box<RawValue>, serde_json::Error> {

@@ -228,14 +228,14 @@ impl Journal {
 
     /// Whether a later deployment has recorded something that can be the same resource.
     fn is_overtaken(&self, Create { segment, operation, .. }: &Create<'_>) -> bool {
-        let of_type = |other: &&Value| other["resourceType"] == operation["resourceType"];
-        let id = |of: &Value| folded(text_of(operation, "resourceType"), text_of(of, "physicalId"));
+        let has_same_type = |other: &&Value| other["resourceType"] == operation["resourceType"];
+        let id = |entry: &Value| folded(text_of(operation, "resourceType"), text_of(entry, "physicalId"));
         let has_id = |other: &Value| {
             [id(other), id(&other["previousState"])].iter().any(|found| !found.is_empty() && *found == id(operation))
         };
         let may_own = |later: &Value| {
-            list(&later["operations"]).iter().filter(of_type).any(|other| other["changeType"] == "CREATE" || has_id(other))
-                || list(&later[FAILED]).iter().filter(of_type).any(has_id)
+            list(&later["operations"]).iter().filter(has_same_type).any(|other| other["changeType"] == "CREATE" || has_id(other))
+                || list(&later[FAILED]).iter().filter(has_same_type).any(has_id)
         };
         let since = &self.segments()[*segment..];
         since[1..].iter().any(may_own)

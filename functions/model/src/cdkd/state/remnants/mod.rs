@@ -18,7 +18,7 @@ use crate::cdkd::id_case::{folded, is_same_id};
 use crate::cdkd::identity::identities;
 use crate::{Millis, json, text};
 
-/// What Ebb knows about a remnant besides its row.
+/// What Ebb knows about a remnant in addition to its row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remnant {
     pub origin: Origin,

@@ -23,7 +23,8 @@ pub(super) struct Domain {
 
 impl Domain {
     fn from_listed(listed: DomainName) -> Option<Self> {
-        let is_regional = listed.endpoint_configuration().is_some_and(|of| of.types().contains(&EndpointType::Regional));
+        let is_regional =
+            listed.endpoint_configuration().is_some_and(|endpoint| endpoint.types().contains(&EndpointType::Regional));
         Some(Domain { name: listed.domain_name?, id: listed.domain_name_id, is_regional })
     }
 

@@ -67,7 +67,7 @@ async fn a_recorded_mapping_is_known_in_each_form_of_its_id() {
     }
     let mut bench = rest_api();
     bench.run.options.delete_data = true;
-    bench.inventory.of_other.push("m1|a.example".into());
+    bench.inventory.other_stack_ids.push("m1|a.example".into());
     assert_eq!(found(&bench).await[0], ("the mapping of a.example/ of the stack Other".into(), Action::Refuse(Code::NotEmpty)));
 }
 

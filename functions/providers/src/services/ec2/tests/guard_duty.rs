@@ -101,7 +101,7 @@ fn a_guardrail_or_another_state_keeps_the_endpoint() {
     let error = next(&mut subnet(true), subnet_with(endpoint(SERVICE, "available", &protected))).unwrap_err();
     assert_eq!(error.message, "it is blocked by GuardDuty's endpoint vpce-gd that a guardrail covers, which Ebb does not remove");
     let mut bench = subnet(true);
-    bench.inventory.of_other.push("vpce-gd".into());
+    bench.inventory.other_stack_ids.push("vpce-gd".into());
     let error = next(&mut bench, subnet_with(managed("available"))).unwrap_err();
     assert_eq!(error.message, "it is blocked by GuardDuty's endpoint vpce-gd of the stack Other, which Ebb does not remove");
 }

@@ -214,7 +214,7 @@ fn an_unknown_interface_warns_unless_cloudformation_or_another_state_has_it() {
     let tag = "<tagSet><item><key>aws:cloudformation:stack-name</key><value>Base</value></item></tagSet>";
     assert_eq!(checked(&subnet(&[]), has("", tag)), REFUSE);
     let mut bench = subnet(&[]);
-    bench.inventory.of_other.push("eni-1".into());
+    bench.inventory.other_stack_ids.push("eni-1".into());
     assert_eq!(checked(&bench, has("", "")), REFUSE);
 }
 
