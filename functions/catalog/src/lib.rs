@@ -1,9 +1,23 @@
-//! What Ebb knows about each resource type: how it is deleted, how long that takes, what its errors mean, and what is deleted
-//! before it.
-//! Data only. How a provider deletes a type is in `ebb-providers`, under the same name.
+//! States facts about AWS's resource types: how each is deleted, how long that takes, what its errors mean, and what is deleted
+//! before it. It has only data. How a provider deletes a type is in `ebb-providers`, under the same name.
+//!
+//! | folder or file | what it has |
+//! | --- | --- |
+//! | `services` | the entries of the types, in one file for each AWS service |
+//! | `registry` | what AWS publishes about a type: its identifier, rights and protection |
+//! | `parts`, `holds`, `network` | which resources are parts, keys or data stores, and which hold others or use a network |
+//! | `containers`, `helpers` | what Ebb empties before a delete, and CDK's custom resources that serve one other resource |
+//! | `copies` | the types of final snapshots and automated backups |
+//! | `delete_options` | the properties that steer a delete |
+//! | `lasting` | the types that `deleteRetained` never deletes |
+//! | `never_read` | the types about whose existence Ebb cannot ask AWS |
+//! | `unique_ids` | the attributes that tell a resource from a later one with the same name |
+//! | `way_out` | what helps after a delete has failed |
+//! | `rights`, `extended_rights` | the IAM actions of the worker and the delete roles, and which need `ExtendedRights` |
+//! | `page`, `bin` | the page of supported types, and the program of `make types` |
+//! | `released` | the test that a released type keeps its method and its delete role |
 //!
 //! Cloud Control deletes a type within seconds. If something else is true for a type, the file of its service has an entry.
-//! What AWS publishes about a type (identifier, rights, protection) is in [`registry`], not here.
 //!
 //! ```
 //! let queue = ebb_catalog::find("AWS::SQS::Queue");

@@ -1,6 +1,24 @@
-//! How each resource type is deleted: one file per AWS service under `services/`, Cloud Control for the rest. Only the worker
-//! links this crate. A delete function reads the state of the resource, makes the next change and returns. It never waits for
-//! slow operations, it may run twice, and it may be killed between any two calls to AWS.
+//! Deletes each resource type. Only the worker links this crate.
+//!
+//! | folder or file | what it has |
+//! | --- | --- |
+//! | `services` | the delete functions, in a file or folder for each AWS service, and Cloud Control for the other types |
+//! | `delete_method`, `delete_role` | what deletes a resource, and which role Cloud Control assumes |
+//! | `clients`, `fence_guard` | the AWS clients, which refuse a changing call while the fence is closed |
+//! | `ids`, `arn` | how Ebb reads a recorded ID, and checks its account and region |
+//! | `call`, `call_result`, `classify` | the results of calls, and what an error means for a delete |
+//! | `callback_context` | what one call of a delete passes to the next |
+//! | `blockers`, `unrecorded` | what blocks a delete, and whether it will still be there by then |
+//! | `contents` | whether a container has more in it than the stack records |
+//! | `final_snapshot` | how Ebb names a final snapshot, waits for it and reports it |
+//! | `prelude` | the imports that most services need |
+//! | `testing` | a scripted AWS for the tests |
+//! | `every_type`, `aws_errors`, `fuzz` | tests of all types with their error codes, with real errors and with unusual IDs |
+//! | `every_holder`, `same_answer` | tests that the check finds what the delete would meet |
+//! | `changed` | tests of resources that someone has changed or created again |
+//!
+//! A delete function reads the state of the resource, makes the next change and returns. It never waits for slow operations, it
+//! may run twice, and it may be killed between any two calls to AWS.
 #![cfg_attr(not(feature = "all-services"), allow(dead_code))]
 
 mod arn;

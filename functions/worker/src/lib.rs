@@ -1,5 +1,19 @@
-//! The worker deletes one resource, or runs its preflight check. It reads the lock and the state, calls a provider and returns
-//! the result. A slow delete takes several calls of the worker. The worker never writes the state.
+//! Deletes one resource, or runs its preflight check. It reads the lock and the state, calls a provider and returns the result.
+//! A slow delete takes several calls of the worker. The worker never writes the state.
+//!
+//! | folder or file | what it has |
+//! | --- | --- |
+//! | `delete`, `polling` | the steps of one task, and the last of them, which calls the provider's delete |
+//! | `check_all` | all checks of a wave in one call |
+//! | `row`, `leftover` | how a task reads its resource from the state, or from the list of leftovers |
+//! | `fence` | whether the lock still allows a changing call |
+//! | `protect_tag` | whether a container has the protect tag in AWS |
+//! | `cloudformation`, `taken_over` | whether CloudFormation owns the data, and whether a bucket is older than its stack |
+//! | `key_use`, `other_copies` | what a key encrypts, and which snapshots and backups outlive a resource |
+//! | `retained`, `holders` | whether a retained resource still exists, and whether what its marks name does |
+//! | `blockers`, `inventory` | what blocks a delete or is left behind by it, and which stack records that |
+//! | `outcome`, `redact` | how a provider's answer becomes a task's result, without secrets |
+//! | `aws` | the providers for AWS, with their clients |
 
 mod aws;
 mod blockers;
