@@ -35,6 +35,7 @@ pub use cause::warning::{Caution, WarningKind};
 pub use cdkd::keys::{StackKey, StackRef};
 pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
+pub use id::resource::ResourceId;
 pub use id::arn::Arn;
 pub use id::execution::{ExecutionArn, run_id};
 pub use id::names::{account_of_role, is_account, is_region, is_stack_name};

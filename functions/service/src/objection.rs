@@ -1,6 +1,7 @@
 //! Keeps stacks or saves data for another account. The planner's check calls this, because an event can only start a teardown's
 //! state machine. It deletes nothing, so only `AllowedTargetRoles` limits it.
 
+use ebb_model::StackKey;
 use ebb_api::objection::{KeepOfStack, KeepWish, ObjectionAnswer, ObjectionRequest, Trouble};
 use ebb_model::{Refusal, Result, Run, RunResult, StackRef};
 use ebb_render::actions::StackWords;
@@ -67,8 +68,7 @@ async fn find(stack: &str, region: Option<&str>, place: &OpenPlace) -> Result<St
     let region = match &regions[..] {
         [only] => only.clone(),
         [] => {
-            let region = region.unwrap_or_default().to_owned();
-            let run = Run { prefix: place.prefix.clone(), stack: stack.to_owned(), region, ..Run::default() };
+            let run = Run::for_stack(StackKey::new(&place.prefix, stack, region.unwrap_or_default()));
             match saving::with_region(&*place.bucket, &run).await {
                 Err(wrong) if wrong.run_result == RunResult::InvalidRequest && !run.region.is_empty() => {
                     return Err(RunResult::StackNotFound.because(format!("there is no stack {stack} in {}", run.region)));

@@ -1,11 +1,11 @@
 //! Reads what the names in `retainResources` and `confirmResources` can mean. `ebb_model::request::resource_names` has the rule.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::{Entry, Kind, List, Lives};
 use ebb_engine::migrate;
 use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, are_known, refuse_inherited_confirmation, resolve};
-use ebb_model::request::split_id;
 use ebb_model::{Bucket, Result, Run};
 
 use crate::cdkd::state_file::tree;
@@ -66,7 +66,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Possib
             break;
         }
         for id in record.run.retain_resources.iter().chain(&record.run.confirm_resources) {
-            let (stack, logical_id) = split_id(&run.stack, id);
+            let ResourceId { stack, logical_id } = ResourceId::in_stack(&run.stack, id);
             accepted.insert(format!("{stack}/{logical_id}"));
         }
         for (id, row) in record.resources {

@@ -7,7 +7,7 @@ use ebb_catalog::is_custom_resource;
 use ebb_engine::waves::count_within;
 use ebb_engine::{Fate, Guardrails, Node, ResourceRecord, RunRecord, Status};
 use ebb_model::provider::blockers::{Course, Identity, Inventory, Recorded};
-use ebb_model::request::split_id;
+use ebb_model::request::region_and_stack;
 use ebb_model::{Bucket, Code, DeleteError, ErrorKind, Result, Row, Run, RunError, RunResult, StackKey, StackRef, StateDoc};
 use ebb_store::cdkd::prefixes::Prefixes;
 use ebb_store::cdkd::state_file;
@@ -94,7 +94,7 @@ impl<'a> StoredInventory<'a> {
             let reads: Vec<_> = plans.iter().map(|plan| self.deleted_by(plan)).collect();
             let mut rows = try_at_once(reads).await?.concat();
             for name in &self.run.goes_with {
-                let (region, stack) = split_id(&self.run.region, name);
+                let (region, stack) = region_and_stack(&self.run.region, name);
                 let other = Run { stack: stack.into(), region: region.into(), ..self.run.clone() };
                 // A request may name its own stack there. A plan knows better than a state what its stack retains.
                 if other.key() == self.run.key() || plans.iter().any(|plan| plan.run.key() == other.key()) {

@@ -4,6 +4,7 @@
 //! CloudFormation has the resource if a stack has one with this ID and type, or if a deleted stack has retained it since Ebb
 //! listed it. If the answer is not certain, as during an import, the leftover stays in its list.
 
+use ebb_model::ResourceId;
 use std::sync::Arc;
 
 use ebb_engine::leftovers::parts::whole_of;
@@ -48,7 +49,7 @@ pub(crate) async fn read(
     schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
     let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
-    let is_of_stack = nesting::parts_of(&task.id).is_some_and(|(stack, _)| stack == run.stack);
+    let is_of_stack = ResourceId::parse(&task.id).is_some_and(|id| id.stack == run.stack);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
     let found = if is_of_stack { found } else { None };
     let bar = match found {

@@ -36,6 +36,7 @@ mod taken_over;
 #[cfg(test)]
 mod tests;
 
+use ebb_model::ResourceId;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -129,7 +130,7 @@ async fn keep(run: &Run, result: &TaskResult, deps: &Deps) {
 fn address(request: &DeleteRequest) -> Result<(StackKey, &str), Failure> {
     let invalid = |what: &str| Failure::new(RunResult::InvalidRequest.name(), what);
     let (run, task) = (&request.run, &request.task);
-    let Some((stack, logical_id)) = nesting::parts_of(&task.id).filter(|(_, row)| !row.is_empty()) else {
+    let Some(ResourceId { stack, logical_id }) = ResourceId::parse(&task.id).filter(|id| !id.logical_id.is_empty()) else {
         return Err(invalid("the task's `id` is not stack/LogicalId"));
     };
     if !nesting::is_within(stack, &run.stack) {

@@ -1,5 +1,6 @@
 //! `ebb leftovers dismiss`. People also use it to save data, so it says when it has not.
 
+use ebb_model::ResourceId;
 use ebb_api::leftovers::dismiss::{DismissRequest, Dismissed};
 use ebb_api::payload::KeeperRequest;
 use ebb_api::query::{Dates, Leftovers};
@@ -123,7 +124,7 @@ async fn tell_nothing_saved(args: &DismissArgs, answers: &Answers<Leftovers>, ap
     let mut stack = args.stack.as_str();
     let mut resources = args.name.clone();
     // People write `Shop/Carts` for a resource of a stack.
-    if let Some((of, name)) = nesting::parts_of(stack).filter(|_| resources.is_empty()) {
+    if resources.is_empty() && let Some(ResourceId { stack: of, logical_id: name }) = ResourceId::parse(stack) {
         stack = of;
         resources.push(name.to_owned());
     }

@@ -1,5 +1,6 @@
 //! The ways back of the stacks that `ebb leftovers` names.
 
+use ebb_model::request::run::StateLocation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -58,17 +59,14 @@ pub(super) async fn for_stacks(
         let list = lists.iter().filter_map(StackList::if_read).find(|(of, _)| *of == stack).map_or(&empty, |(_, list)| list);
         let mut left = dismissed(stack, list, site, deps).await?;
         left.extend(open.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry.clone()));
-        let run = Run {
-            account: site.account.clone(),
-            bucket: site.bucket.name().to_owned(),
-            prefix: site.prefix.clone(),
-            stack: stack.stack.clone(),
-            region: stack.region.clone(),
-            target: site.role.clone().map(|role_arn| Target { role_arn, external_id: None }),
-            timestamp: deps.services.clock.now(),
-            dry_run: true,
-            ..Run::default()
-        };
+        let location = StateLocation {
+account: site.account.clone(),
+bucket: site.bucket.name().to_owned(),
+bucket_region: String::new(),
+prefix: site.prefix.clone(),
+target: site.role.clone().map(|role_arn| Target { role_arn, external_id: None }),
+};
+let run = Run { timestamp: deps.services.clock.now(), ..location.dry_run(&stack.stack, &stack.region) };
         all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left, is_for_restore)).await?);
     }
     let regions: BTreeSet<String> = all.iter().filter(|ways| ways.has_advice()).map(|ways| ways.region.clone()).collect();

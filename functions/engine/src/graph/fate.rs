@@ -1,6 +1,7 @@
 //! Whether a teardown deletes a resource or retains it, as far as its record and the request tell. Nothing else reads a
 //! resource's `DeletionPolicy` for that. The planner puts the answer into [`Node::fate`], and the worker asks again.
 
+use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
 use ebb_model::{Code, Policy, Row, Run};
 
@@ -50,13 +51,13 @@ impl Fate {
     /// The fate of a resource of `stack` as far as its own record tells. [`crate::retention::causes::disposition`] can retain more.
     pub fn from_record(run: &Run, stack: &str, row: &Row) -> Fate {
         match Fate::recorded(row) {
-            _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),
+            _ if run.retains(ResourceId::new(stack, &row.logical_id)) => Fate::Retain(Retention::Request),
             Fate::Retain(Retention::Policy) if run.options.delete_retained => {
                 spared_by_type(row).map_or(Fate::Delete, Fate::Retain)
             }
             // An unfinished teardown has replaced the template's policy with `Retain`, so the confirmation needs that option, too.
             Fate::Retain(Retention::Request)
-                if run.options.delete_retained && run.confirms_id(stack, &row.logical_id) && is_store(&row.resource_type) =>
+                if run.options.delete_retained && run.confirms_id(ResourceId::new(stack, &row.logical_id)) && is_store(&row.resource_type) =>
             {
                 let deleted = if row.owes_snapshot() { Fate::Snapshot } else { Fate::Delete };
                 spared_by_type(row).map_or(deleted, Fate::Retain)

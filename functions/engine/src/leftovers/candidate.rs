@@ -1,12 +1,12 @@
 //! Defines what a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. The
 //! run remembers no property.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::history::{LastSeen, Period, RecordAt};
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
 use ebb_model::json::is_default;
-use ebb_model::request::split_id;
 use ebb_model::{Millis, ProvisionedBy, Resource, Row, Run, text};
 use serde::{Deserialize, Serialize};
 
@@ -121,7 +121,7 @@ impl Candidate {
     }
 
     pub fn stack(&self) -> &str {
-        split_id("", &self.id).0
+        ResourceId::in_stack("", &self.id).stack
     }
 
     pub fn treatment(&self) -> Treatment {
@@ -163,7 +163,7 @@ impl Candidate {
 
     /// Returns the candidate as a retained resource, with its whole `record` if the caller has that.
     pub fn node(&self, record: Option<&Row>) -> Node {
-        let (stack, logical_id) = split_id("", &self.id);
+        let ResourceId { stack, logical_id } = ResourceId::in_stack("", &self.id);
         let row = record.cloned().unwrap_or_else(|| self.probe().row(logical_id, &self.resource_type));
         Node { fate: Fate::Retain(Retention::Policy), ..Node::new(stack, row) }
     }
@@ -226,7 +226,7 @@ impl RunRecord {
     pub fn overrides_needs_of(&self, node: &Node) -> bool {
         match self.traces.listed.entries.get(&node.id) {
             Some(entry) => entry.are_needs_overridden(&self.run),
-            None => self.run.confirms_id(&node.stack, &node.row.logical_id),
+            None => self.run.confirms_id(node.resource_id()),
         }
     }
 }

@@ -7,11 +7,11 @@
 //!
 //! The older cdkd takes a bucket, a log group, a queue or a topic over instead.
 
+use ebb_model::ResourceId;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::cdkd::state::{Origin, sets_name};
 use ebb_model::id::nesting;
-use ebb_model::request::split_id;
 use ebb_model::{Row, StateDoc, text};
 
 use super::{Entry, Kind, LeftBy, Update};
@@ -113,7 +113,7 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     let mut names = Vec::new();
     let mut nested = "";
     for id in record.traces.fixed_names.iter().filter(is_left).chain(orphans.map(|orphan| &orphan.id)) {
-        if nesting::is_nested(split_id(&record.run.stack, id).0) {
+        if nesting::is_nested(ResourceId::in_stack(&record.run.stack, id).stack) {
             nested = " No import restores the data of a nested stack.";
         }
         names.push(text::brief(nesting::logical_id_of(id), 40));

@@ -1,12 +1,12 @@
 //! Turns an entry into a resource of a run, and says whether a request lets the run delete it.
 
+use ebb_model::ResourceId;
 use std::borrow::Cow;
 
 use ebb_catalog::{Method, copies, is_kms_key};
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
-use ebb_model::request::split_id;
 use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, Row, Run, text};
 use serde_json::{Map, Value, json};
 
@@ -57,8 +57,9 @@ impl WhyEntryStays {
 impl Entry {
     /// Returns the stack that had the leftover, which can be a nested one, and the logical ID.
     pub fn origin(&self) -> (&str, &str) {
-        split_id("", &self.id)
-    }
+        let id = ResourceId::in_stack("", &self.id);
+(id.stack, id.logical_id)
+}
 
     /// Returns the leftover's logical ID in a run: `Orders@left-1a2b3c4d5e6f`.
     pub fn name_in_run(&self) -> String {
@@ -172,12 +173,12 @@ impl Entry {
             return false;
         }
         let (stack, logical_id) = self.origin();
-        run.retains(stack, logical_id) || run.retains(&run.stack, &self.name_in_run())
+        run.retains(ResourceId::new(stack, logical_id)) || run.retains(ResourceId::new(&run.stack, &self.name_in_run()))
     }
 
     /// Says whether `confirmResources` names the leftover. That lifts a dismissal and an earlier `retainResources`.
     pub fn is_confirmed_by(&self, run: &Run) -> bool {
-        !run.confirm_resources.is_empty() && run.confirms_id(&run.stack, &self.name_in_run())
+        !run.confirm_resources.is_empty() && run.confirms_id(ResourceId::new(&run.stack, &self.name_in_run()))
     }
 
     /// Returns the cause that the leftover would have without `retainResources`. If the entry does not tell, the one that needs

@@ -1,6 +1,7 @@
 //! Defines what a run notes in its record about the things that it may leave. The states do not tell it later, because deleted
 //! resources leave them.
 
+use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_catalog::is_custom_resource;
@@ -200,6 +201,6 @@ fn own_arn(row: &Row) -> Option<String> {
 impl RunRecord {
     /// Says whether the run deletes the state that has the resource `stack/LogicalId`.
     pub(crate) fn is_state_removed(&self, id: &str) -> bool {
-        nesting::parts_of(id).and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
+        ResourceId::parse(id).and_then(|id| self.stacks.get(id.stack)).is_some_and(|state| state.removed)
     }
 }

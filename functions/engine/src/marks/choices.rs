@@ -4,6 +4,7 @@
 //! For example, someone saves the bucket of a preview, and the pull request is reopened. cdkd takes the bucket over, with the policy
 //! `Delete`. The next teardown still retains it.
 
+use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
 use ebb_model::id::nesting;
 use ebb_model::{RequestOption, Row, Run, text};
@@ -40,8 +41,8 @@ fn is_about(holder: &Holder, row: &Row, region: &str) -> bool {
 /// Tells a person which choice retains the resource: an earlier saving, or that of another stack.
 pub(super) fn describe(holder: &Holder, path: &str, run: &Run) -> String {
     let why = holder.reason(path, run);
-    match nesting::parts_of(&holder.id) {
-        Some((stack, _)) if holder.kind == HolderKind::Request => {
+    match ResourceId::parse(&holder.id) {
+        Some(ResourceId { stack, .. }) if holder.kind == HolderKind::Request => {
             format!("an earlier saving in {}: {why}", text::brief(stack, 200))
         }
         Some(_) => format!("an earlier saving: {why}"),
@@ -87,7 +88,7 @@ pub fn handlers_of(run: &Run, emptied: &[EmptiedElsewhere<'_>], chosen: &Reasons
     let mut spared = Reasons::new();
     for one in emptied {
         let Some(why) = chosen.get(&one.store.id) else { continue };
-        for handler in one.handlers.iter().filter(|handler| !run.confirms_id(&handler.stack, &handler.row.logical_id)) {
+        for handler in one.handlers.iter().filter(|handler| !run.confirms_id(handler.resource_id())) {
             spared.insert(handler.id.clone(), why.clone());
         }
     }
@@ -100,7 +101,7 @@ pub fn note_request(mark: &mut Mark, run: &Run, node: &Node) {
         HolderKind::Request => is_about(holder, &node.row, &run.region),
         _ => binds(holder, run, &node.row),
     };
-    if run.retains(&node.stack, &node.row.logical_id) || !mark.holders.iter().any(is_known) {
+    if run.retains(node.resource_id()) || !mark.holders.iter().any(is_known) {
         // This entry takes the place of the one that the run's check has written.
         mark.holders.retain(|holder| !(holder.is_saved_while_deployed() && holder.is_of_stack(run) && is_known(holder)));
         mark.add(&Holder::request(run, node));

@@ -5,13 +5,16 @@
 //! `Delete`. The mark of the password names the database, so the teardown of that stack retains the password, too. If that stack
 //! also records the database and deletes it, the password is deleted after it.
 
+pub mod changes;
 pub mod choices;
+pub mod paths;
 pub mod holder;
 mod in_teardown;
 mod inside;
 mod overridden;
 mod spared;
 
+use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::identity::{Hash, hash};
@@ -43,7 +46,7 @@ pub struct Marked<'a> {
 
 impl<'a> Marked<'a> {
     pub fn from_node(run: &'a Run, Node { stack, row, .. }: &'a Node) -> Marked<'a> {
-        let is_confirmed = run.confirms_id(stack, &row.logical_id);
+        let is_confirmed = run.confirms_id(ResourceId::new(stack, &row.logical_id));
         Marked { run, resource_type: &row.resource_type, key_id: key_of(row), is_confirmed }
     }
 

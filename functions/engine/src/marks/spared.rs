@@ -64,7 +64,7 @@ impl Spared {
             holders.retain(|holder| !holder.is_about_another(&node.row, &run.region) && !gone.contains(holder));
             holders.retain(|holder| !holder.is_left_with_it() || own.find(holder).is_none());
             holders.retain(|holder| !holder.yields_to_stack_of(run, node));
-            if run.confirms_id(&node.stack, &node.row.logical_id) {
+            if run.confirms_id(node.resource_id()) {
                 holders.retain(|holder| holder.is_unread() && released.contains(&n));
             } else if let Some(holder) = holders.iter().find(|holder| choices::binds(holder, run, &node.row)) {
                 spared.requested.insert(node.id.clone(), choices::describe(holder, &path, run));

@@ -1,6 +1,7 @@
 //! What follows for a run from all its neighbours: whether it is refused, and which of its resources stay. Every message names
 //! the other stack, and none has the value of a property.
 
+use ebb_model::ResourceId;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -228,7 +229,7 @@ impl<'a> Judge<'a> {
     }
 
     fn need(&self, JudgedUse { other, id, found, answer }: &JudgedUse<'_>) -> Option<Need> {
-        let is_confirmed = nesting::parts_of(id).is_some_and(|(stack, logical_id)| self.run.confirms_id(stack, logical_id));
+        let is_confirmed = ResourceId::parse(id).is_some_and(|id| self.run.confirms_id(id));
         let by = self.row_of(other, &found.by);
         let why = match found.how {
             How::StateKey => format!("it encrypts the state of {}", self.name(other)),

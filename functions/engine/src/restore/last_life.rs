@@ -3,13 +3,13 @@
 //! For example, a preview was deployed in May and in June, and swept after each. In July a push has failed, and its rollback has
 //! retained a user pool. The list has three pools. Only that of June belongs into the import.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_catalog::is_custom_resource;
 use ebb_catalog::parts::is_item_of_pool;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::request::label::{ShortNames, is_argument};
-use ebb_model::request::split_id;
 
 use super::since::Since;
 use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Lives, Sort, Undeployed};
@@ -151,7 +151,7 @@ impl<'a> LastLife<'a> {
 
     /// Whether the resource with this `stack/LogicalId` is left, or has left a snapshot, or is in a state again.
     pub(super) fn has_data_of(&self, id: &str) -> bool {
-        let (stack, logical_id) = split_id(self.stack, id);
+        let ResourceId { stack, logical_id } = ResourceId::in_stack(self.stack, id);
         self.own().iter().any(|entry| entry.id == id)
             || self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
     }

@@ -1,10 +1,11 @@
 //! What has become of a stack since the teardown that has left its data.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_model::cdkd::history::PastRun;
 use ebb_model::request::label::{Named, ShortNames, is_argument};
-use ebb_model::request::{short_id, split_id};
+use ebb_model::request::{short_id};
 use ebb_model::{StateDoc, text};
 
 use crate::Node;
@@ -118,7 +119,7 @@ impl Spared {
 /// A renamed construct can ask for the old name, and the event of its failure does not have that name.
 fn has_failed_at(run: &PastRun, entries: &[&Entry]) -> bool {
     for create in run.tried_creates().iter().filter(|create| create.physical_id.is_none()) {
-        let (stack, logical_id) = split_id("", &create.id);
+        let ResourceId { stack, logical_id } = ResourceId::in_stack("", &create.id);
         let mut same_type = entries.iter().filter(|entry| entry.takes_name() && entry.resource_type == create.resource_type);
         if same_type.any(|entry| entry.id == create.id || run.has_met_taken_name(stack, logical_id)) {
             return true;

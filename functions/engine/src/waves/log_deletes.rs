@@ -1,6 +1,7 @@
 //! With `deleteLogs`: deletes the log groups that AWS made for deleted resources, after all resources are settled. The groups
 //! have a graph of their own, because no state records them. The rules of a wave are the same.
 
+use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::id::nesting;
@@ -66,7 +67,7 @@ fn choose_groups(record: &mut RunRecord) {
 
 /// `None` if there is no group to delete.
 fn graph(record: &RunRecord) -> Option<Graph> {
-    let node = |id: &String| Some(Node::new(&record.run.stack, LogGroup::row(&record.run, nesting::parts_of(id)?.1)?));
+    let node = |id: &String| Some(Node::new(&record.run.stack, LogGroup::row(&record.run, ResourceId::parse(id)?.logical_id)?));
     let nodes: Vec<Node> = record.traces.log_deletes.keys().filter_map(node).collect();
     if nodes.is_empty() { None } else { Graph::build(nodes).ok() }
 }

@@ -4,3 +4,4 @@ pub(crate) mod arn;
 pub mod execution;
 pub mod names;
 pub mod nesting;
+pub mod resource;

@@ -3,6 +3,7 @@
 //! cdkd calls the nested stack `Db` of `Shop` `Shop~Db`. Ebb calls the table `Orders` in it `Shop~Db/Orders`. A stack's name has
 //! no slash, but a logical ID can, so an ID is split at its first one.
 
+use crate::ResourceId;
 const LEVEL: char = '~';
 const ID: char = '/';
 
@@ -54,19 +55,14 @@ pub fn is_within(stack: &str, outer: &str) -> bool {
     stack == outer || is_nested_in(stack, outer)
 }
 
-/// The stack and the logical ID of `stack/LogicalId`.
-pub fn parts_of(id: &str) -> Option<(&str, &str)> {
-    id.split_once(ID)
-}
-
 /// A text without a slash counts as a stack.
 pub fn stack_of(id: &str) -> &str {
-    parts_of(id).map_or(id, |(stack, _)| stack)
+    ResourceId::parse(id).map_or(id, |id| id.stack)
 }
 
 /// A text without a slash counts as a logical ID.
 pub fn logical_id_of(id: &str) -> &str {
-    parts_of(id).map_or(id, |(_, logical_id)| logical_id)
+    ResourceId::in_stack("", id).logical_id
 }
 
 /// The rest of the ID of a resource that is in `stack` or in one of its nested stacks.
@@ -91,7 +87,7 @@ mod tests {
     fn a_name_is_split_at_its_last_level_and_an_id_at_its_first_slash() {
         assert_eq!(split_nested("Shop~Db~Keys"), Some(("Shop~Db", "Keys")));
         assert_eq!(Vec::from_iter(stacks_around("Shop~Db~Keys")), ["Shop", "Shop~Db"]);
-        assert_eq!(parts_of("Shop~Db/logs:/aws/lambda/api"), Some(("Shop~Db", "logs:/aws/lambda/api")));
+        assert_eq!(ResourceId::parse("Shop~Db/logs:/aws/lambda/api"), Some(ResourceId::new("Shop~Db", "logs:/aws/lambda/api")));
         assert_eq!([stack_of("Shop"), logical_id_of("Orders")], ["Shop", "Orders"]);
     }
 }

@@ -29,7 +29,7 @@ use input::{Input, InputKind, invalid, require};
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
 pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
 pub use options::{MAX_LOCK_WAIT, Options};
-pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, in_requests, is_resource_id, short_id, split_id};
+pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, in_requests, is_resource_id, region_and_stack, short_id};
 pub use resource_timeout::ResourceTimeout;
 use serde::Deserialize;
 

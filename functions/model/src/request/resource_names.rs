@@ -1,9 +1,10 @@
 //! Turns the names in `retainResources` and `confirmResources` into exact IDs, before anything is decided. For example, a plan shows
 //! the bucket `Uploads`, a request retains `Uploads`, and its run has `Uploads0F311359`.
 
+use crate::ResourceId;
 use super::input::invalid;
 use super::label::{Named, ShortNames, short_path, short_type};
-use super::{resource_ids, short_id, split_id};
+use super::{resource_ids, short_id};
 use crate::{Refusal, RequestOption, Result, Row, Run, RunError, text};
 
 /// How many resources the error for an ambiguous name lists.
@@ -59,7 +60,7 @@ impl PossibleResource {
     /// In `retainResources`, a logical ID means all that its resource has left. A confirmation is always for one leftover.
     fn has_id(&self, stack: &str, field: Field, typed: &str) -> bool {
         let mut ids = self.origin().filter(|_| field == Field::Retain).into_iter().chain([self.id.as_str()]);
-        ids.any(|id| split_id(stack, id) == split_id(stack, typed))
+        ids.any(|id| ResourceId::in_stack(stack, id) == ResourceId::in_stack(stack, typed))
     }
 
     fn named(&self) -> Vec<Named<'_>> {
@@ -79,7 +80,7 @@ impl PossibleResource {
     /// The `stack/LogicalId` of its resource, if that is in a nested stack of `stack`, and has the name `typed` in there.
     pub fn id_if_nested_as(&self, stack: &str, typed: &str) -> Option<&str> {
         let id = self.origin().unwrap_or(&self.id);
-        let own_stack = split_id(stack, id).0;
+        let own_stack = ResourceId::in_stack(stack, id).stack;
         let path = short_path(stack, self.construct_path.as_deref().unwrap_or_default());
         let has_name = self.answers_to(own_stack, typed) || path.ends_with(&format!("/{typed}"));
         (own_stack != stack && has_name).then_some(id)

@@ -1,5 +1,6 @@
 //! A run: one teardown of one stack. The check makes it from the execution, and the state machines pass it to the functions.
 
+use crate::ResourceId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -8,7 +9,6 @@ use crate::cause::refusal::Choice;
 use crate::id::execution::{ExecutionArn, run_id};
 use crate::json::is_default;
 use crate::request::saving::Saving;
-use crate::request::split_id;
 use crate::time::words;
 use crate::{Millis, Options, Refusal, RequestOption, Resource, Result, RunError, StackKey};
 
@@ -88,23 +88,51 @@ pub struct Run {
     pub saving: Option<Box<Saving>>,
 }
 
+/// Where the states of an account's stacks are, and how Ebb reaches them.
+#[derive(Clone, Debug, Default)]
+pub struct StateLocation {
+pub account: String,
+pub bucket: String,
+pub bucket_region: String,
+pub prefix: String,
+pub target: Option<Target>,
+}
+
+impl StateLocation {
+/// Returns a dry run without options for a stack here. Ebb asks with it what a teardown of that stack would meet.
+pub fn dry_run(self, stack: &str, region: &str) -> Run {
+let StateLocation { account, bucket, bucket_region, prefix, target } = self;
+let (stack, region) = (stack.to_owned(), region.to_owned());
+Run { account, bucket, bucket_region, prefix, target, stack, region, dry_run: true, ..Run::default() }
+}
+}
+
 impl Run {
-    pub fn key(&self) -> StackKey {
+/// Returns a run that says only which stack it is about. That is enough to find its objects and to write its marks.
+pub fn for_stack(StackKey { prefix, stack, region }: StackKey) -> Run {
+Run { prefix, stack, region, ..Run::default() }
+}
+
+pub fn location(&self) -> StateLocation {
+StateLocation { account: self.account.clone(), bucket: self.bucket.clone(), bucket_region: self.bucket_region.clone(), prefix: self.prefix.clone(), target: self.target.clone() }
+}
+
+pub fn key(&self) -> StackKey {
         StackKey::new(&self.prefix, &self.stack, &self.region)
     }
 
     /// Whether `retainResources` names the resource. `ebb_engine::Fate` says whether it is retained.
-    pub fn retains(&self, stack: &str, logical_id: &str) -> bool {
-        self.retain_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    pub fn retains(&self, resource: ResourceId<'_>) -> bool {
+self.retain_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
     }
 
     /// Whether `confirmResources` names the resource. A provider finds the run in its context.
     pub fn confirms(&self, resource: &Resource) -> bool {
-        self.confirms_id(&resource.stack, &resource.logical_id)
+        self.confirms_id(ResourceId::new(&resource.stack, &resource.logical_id))
     }
 
-    pub fn confirms_id(&self, stack: &str, logical_id: &str) -> bool {
-        self.confirm_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    pub fn confirms_id(&self, resource: ResourceId<'_>) -> bool {
+self.confirm_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
     }
 
     /// Whether the run's advice may name the option.
@@ -183,14 +211,14 @@ impl Run {
 
     /// Whether `goesWith` names the stack, or the one in which it is nested.
     pub fn goes_with(&self, other: &StackKey) -> bool {
-        let is_meant = |name: &String| split_id(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
+        let is_meant = |name: &String| super::region_and_stack(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
         other.prefix == self.prefix && self.goes_with.iter().any(is_meant)
     }
 
     /// Whether the request waives the final snapshot of a resource. One that a replacement has promised needs `confirmResources`, too.
     pub fn skips_snapshot(&self, stack: &str, row: &crate::Row) -> bool {
         let is_owed = row.remnant.as_ref().is_some_and(|remnant| remnant.owes_snapshot);
-        self.options.skip_final_snapshot && (!is_owed || self.confirms_id(stack, &row.logical_id))
+        self.options.skip_final_snapshot && (!is_owed || self.confirms_id(ResourceId::new(stack, &row.logical_id)))
     }
 
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {

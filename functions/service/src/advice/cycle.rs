@@ -62,11 +62,9 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     Ok(found)
 }
 
-async fn users_of(at: Neighbourhood<'_>, of: StackRef, states: &AllStates) -> Result<NamedStack> {
-    let Run { account, bucket, bucket_region, prefix, target, options, .. } = at.run.clone();
-    let options = Options { remove_protection: options.remove_protection, ..Options::default() };
-    let StackRef { stack, region } = of;
-    let run = Run { account, bucket, bucket_region, prefix, target, options, stack, region, dry_run: true, ..Run::default() };
+async fn users_of(at: Neighbourhood<'_>, stack: StackRef, states: &AllStates) -> Result<NamedStack> {
+    let mut run = at.run.location().dry_run(&stack.stack, &stack.region);
+run.options.remove_protection = at.run.options.remove_protection;
     let at = Neighbourhood { run: &run, ..at };
     let ties = match Box::pin(tree(at, at.guardrails, true)).await? {
         Some(survey) => ties_to(at, &survey, states).await?,

@@ -1,5 +1,7 @@
 //! Tells what a run leaves: writes the list of leftovers if the run does not delete the stack's state, and makes the warnings.
 
+use ebb_store::marks;
+use ebb_engine::marks::changes;
 use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun, push_warning};
 use ebb_engine::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
 use ebb_engine::{RunRecord, Status};
@@ -53,7 +55,7 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &R
         return Vec::new();
     }
     let ended = match state_file::graph(bucket, record).await {
-        Some(graph) => retained::end_requests(bucket, clock, record, &graph).await.map_err(|error| error.message),
+        Some(graph) => marks::write(bucket, clock, changes::after_deletes(record, &graph)).await.map_err(|error| error.message),
         None => Err("the state could not be read".to_owned()),
     };
     ended.err().map(|why| format!("notes on deleted resources may stay in the state bucket: {why}")).into_iter().collect()
@@ -81,7 +83,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
 
 async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
     let put_back = adoptable::settle(bucket, clock, record).await.map_err(|error| format!("{NOT_PUT_BACK}: {}", error.message));
-    let ended = retained::end_for_leftovers(bucket, clock, record).await;
+    let ended = marks::end_for_leftovers(bucket, clock, record).await;
     let ended = ended.map_err(|error| format!("{MARKS_STAY}: {}", error.message));
     put_back.err().into_iter().chain(ended.err()).collect()
 }

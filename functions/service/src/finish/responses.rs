@@ -1,6 +1,7 @@
 //! Deletes the answers of custom resources' handlers after every run, because they can contain secrets. So can the signals of wait
 //! conditions.
 
+use ebb_model::ResourceId;
 use ebb_catalog::is_custom_resource;
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::cdkd::state::wait_signals;
@@ -14,7 +15,7 @@ pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) ->
     let mut warnings = remove_signals(bucket, record).await;
     let is_called = |row: &ResourceRecord| row.started_at > 0 && is_custom_resource(&row.resource_type);
     for (id, _) in record.resources.iter().filter(|(_, row)| is_called(row)) {
-        let (stack, logical_id) = nesting::parts_of(id).unwrap_or((id, ""));
+        let ResourceId { stack, logical_id } = ResourceId::parse(id).unwrap_or(ResourceId::new(id, ""));
         for key in response_keys(&record.run, stack, logical_id) {
             warnings.extend(remove(bucket, &key).await);
         }

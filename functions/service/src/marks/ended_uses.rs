@@ -4,6 +4,7 @@
 //! teardown of `Prod` retains the secret as the password of that database. Now each would stay for the other. But a secret that no
 //! one uses does not retain its database, so the database is deleted first.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::Node;
@@ -49,7 +50,7 @@ pub(crate) async fn has_ended(
     }
     // A leftover of a third stack can use it, too.
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..run.clone() };
-    let mut users = marks::holders(bucket, &retained::key_of(&there, &nodes[0])).await?;
+    let mut users = marks::holders(bucket, &MarkPaths::in_run(&there).resource(&nodes[0])).await?;
     users.retain(|user| !user.is_retention());
     Ok(!users.iter().any(|user| user.is_unread() || user.kind == HolderKind::Dependent && user.stack() != Some(run.key())))
 }

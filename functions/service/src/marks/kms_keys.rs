@@ -4,6 +4,7 @@
 //! For example, the database of a preview uses the key `alias/shared` of the stack `Keys`, and leaves a final snapshot. The
 //! preview's teardown adds the snapshot to the mark of that alias. A teardown of `Keys` then retains the key.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeMap;
 
 use ebb_engine::marks::holder::{Gone, Holder, Mark};
@@ -137,7 +138,7 @@ pub(crate) async fn warn_of_confirmed(
     let is_meant = |node: &&Node| record.overrides_needs_of(node) && goes(node);
     let confirmed: Vec<&Node> = graph.nodes().iter().filter(is_meant).collect();
     for node in confirmed {
-        let paths = [key_marks(graph, node), retained::keys_of(&record.run, node)].concat();
+        let paths = [key_marks(graph, node), MarkPaths::in_run(&record.run).all_for(node)].concat();
         let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
         let mut holders = try_at_once(reads).await?.concat();
         holders.extend(

@@ -4,6 +4,7 @@
 //! A stack whose state or list cannot be read is marked as a whole. After the repair, each run for that stack first works out
 //! what the leftovers need of it. That dependency ends when its leftover leaves the list.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::leftovers::{Entry, List, Lives};
@@ -111,7 +112,7 @@ async fn find_needs_outside(
     }
     for group in retained_logs_to_mark(record, graph) {
         let holder = Holder::for_retained_logs(at.run, &group).as_listed(&record.traces.listed);
-        needs.push(MarkEntry { path: retained::key_of(at.run, &group), holder, id: group.id });
+        needs.push(MarkEntry { path: MarkPaths::in_run(at.run).resource(&group), holder, id: group.id });
     }
     // A validation record must not retain its zone, because the delete of the zone removes such records.
     needs.retain(|need| !record.traces.listed.entries.get(&need.id).is_some_and(Entry::is_validation_record));
@@ -214,13 +215,13 @@ async fn in_list(
 /// Returns entries that mark the unreadable stack `key` as a whole, since Ebb cannot tell which of its resources are needed. Ebb
 /// deletes nothing of that stack until someone repairs it, and then `survey::after_repair` works the needs out.
 fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<MarkEntry> {
-    entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
+    entries(record, &MarkPaths::in_stack(key).unread_stack(&key.stack), outside.holders_of_unread())
 }
 
 /// Turns `holders` into entries for the mark of `node`, a resource of the stack `key`. It writes nothing.
 fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<MarkEntry> {
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..at.run.clone() };
-    entries(record, &retained::key_of(&there, node), holders)
+    entries(record, &MarkPaths::in_run(&there).resource(node), holders)
 }
 
 /// Turns `holders` into entries for the mark `path`, each under the ID that its list of leftovers has.

@@ -7,6 +7,7 @@
 //! Marks are also written when another stack takes data over, as after a rename, and for the leftovers that stayed with one that
 //! a stack has adopted. A dependency between two other deployed stacks gets no mark.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::marks::key_name;
@@ -93,13 +94,13 @@ fn entries_for_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     let needs = adopted_needs(record, graph).into_iter().map(|need| {
         let path = match key_name(&need.marked.row) {
             Some(key_id) if ebb_catalog::is_kms_key(&need.marked.row.resource_type) => needed_key(key_id),
-            _ => retained::key_of(&record.run, need.marked),
+            _ => MarkPaths::in_run(&record.run).resource(need.marked),
         };
         MarkEntry { id: need.adopted.to_owned(), path, holder: need.holder }
     });
     let mut entries: Vec<MarkEntry> = needs.collect();
     for (node, holder) in retained_elsewhere::holders_for_adopted(record, graph) {
-        entries.push(MarkEntry { id: node.id.clone(), path: retained::key_of(&record.run, node), holder });
+        entries.push(MarkEntry { id: node.id.clone(), path: MarkPaths::in_run(&record.run).resource(node), holder });
     }
     entries
 }

@@ -1,5 +1,6 @@
 //! Reads which data of a teardown other stacks have retained. [`Retainers`] decides, and its module has an example.
 
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::Node;
 use ebb_engine::neighbours::NeighbourVerdict;
 use ebb_engine::record::same::Known;
@@ -37,14 +38,14 @@ pub(crate) async fn add(at: Neighbourhood<'_>, nodes: &[Node], verdict: &mut Nei
     }
     let listed = retained::ListedMarks::read(bucket).await?;
     let reads = data.iter().map(|node| async {
-        let path = retained::key_of(run, node);
+        let path = MarkPaths::in_run(run).resource(node);
         if listed.may_have(&path) { marks::holders(bucket, &path).await } else { Ok(Vec::new()) }
     });
     let marked = try_at_once(Vec::from_iter(reads)).await?;
     let retainers = Retainers { run, guardrails, lists: &lists };
     for (node, holders) in data.iter().zip(marked) {
         let is_own = emptied.iter().all(|one| one.store.id != node.id);
-        let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(&node.stack, &node.row.logical_id);
+        let is_in_doubt = !unread.is_empty() && is_own && !run.confirms_id(node.resource_id());
         let data = Known::from_row(&node.row, &run.region);
         if retainers.is_retained_by_another(&data, &holders) {
             verdict.retained_before.insert(node.id.clone());

@@ -5,6 +5,7 @@
 //! wave finds the table gone. The planner removes it from the mark, and the run begins again, which is safe because nothing is
 //! deleted yet. This time it deletes the key. A choice ends in the same way, if AWS dates the resource after it.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::choice::ChosenLeftovers;
@@ -37,7 +38,7 @@ fn stays(row: &ResourceRecord) -> bool {
 /// the list, which also remembers its deleted aliases.
 fn paths(record: &RunRecord, graph: &Graph, node: &Node) -> Vec<String> {
     let key_paths = record.traces.listed.entries.get(&node.id).map_or_else(|| key_marks(graph, node), ChosenLeftovers::key_marks);
-    retained::keys_of(&record.run, node).into_iter().chain(key_paths).collect()
+    MarkPaths::in_run(&record.run).all_for(node).into_iter().chain(key_paths).collect()
 }
 
 /// Chooses the resources for which the first wave asks AWS whether the holders in their marks still exist. It chooses among those
@@ -47,7 +48,7 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
     for node in graph.nodes().iter().filter(|node| is_asked_for(node) || marked.contains(&node.id)) {
         let mut is_due = marked.contains(&node.id);
         if matches!(node.fate, Fate::Retain(Retention::Spared(_))) {
-            let holders = marks::holders(bucket, &retained::key_of(run, node)).await?;
+            let holders = marks::holders(bucket, &MarkPaths::in_run(run).resource(node)).await?;
             is_due = holders.iter().any(|holder| holder.may_end_in(run));
         }
         if is_due && record.resources.get(&node.id).is_some_and(stays) {

@@ -1,5 +1,7 @@
 //! Writes the marks and the saved rows of all that a run leaves in AWS.
 
+use ebb_store::marks;
+use ebb_engine::marks::changes;
 use ebb_engine::leftovers::rows_to_save::{copy_holders, rows_to_save};
 use ebb_engine::leftovers::{Candidate, Treatment};
 use ebb_engine::marks::orphaned_data;
@@ -45,14 +47,14 @@ pub(crate) async fn write(
             Box::pin(kms_keys::add(at, graph, &[], holders_of_retained_keys(record, graph))).await?;
             kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
             kms_keys::follow_aliases(bucket, clock, record, graph).await?;
-            retained::write_requests(bucket, clock, record, graph).await?;
+            marks::write(bucket, clock, changes::for_chosen_leftovers(record, graph)).await?;
             adoptable::take_out(bucket, at.clock, record).await?;
             Ok(Written::new())
         } else {
-            // These two writes come first, because the mark that `retained::write` makes for a key copies their entries.
+            // These two writes come first, because the mark that `marks::write_retained` makes for a key copies their entries.
             Box::pin(kms_keys::add(at, graph, &[], outside_key_holders(record))).await?;
             let orphan_marks = Box::pin(mark_for_orphans(at, record, graph, files, &records)).await?;
-            tokio::try_join!(kms_keys::write(at, record, graph), retained::write(bucket, clock, record, graph))?;
+            tokio::try_join!(kms_keys::write(at, record, graph), marks::write_retained(bucket, clock, record, graph))?;
             Ok::<Written, RunError>(orphan_marks)
         }
     };

@@ -1,5 +1,6 @@
 //! What only `ebb restore` needs to know. It costs several reads, which a list of leftovers does without.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::leftovers::{Entry, Kind, List, Lives, Sort};
@@ -30,7 +31,7 @@ pub(super) async fn add_facts(
     facts.savings = savings(since, left, bucket, run).await?;
     facts.listed = listed_data(ways, life, list, run);
     if let Some(way) = &ways.with_data {
-        facts.undone = life.undone(way, |entry| id_of(&retained::key_of_entry(&key, entry)));
+        facts.undone = life.undone(way, |entry| id_of(&MarkPaths::in_stack(&key).leftover(entry)));
     }
     let ids = Events::teardowns_since_deployment(bucket, &key).await?;
     let mut teardowns = Vec::new();
@@ -62,7 +63,7 @@ fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> 
         let (stack, logical_id) = entry.origin();
         let imported = ways.with_data.as_ref().and_then(|way| way.import.get(logical_id));
         // Backups have the name of their resource, and must not pass for it.
-        let id = if entry.is_copy() { entry.key() } else { id_of(&retained::key_of_entry(&run.key(), entry)) };
+        let id = if entry.is_copy() { entry.key() } else { id_of(&MarkPaths::in_stack(&run.key()).leftover(entry)) };
         listed.push(ListedData {
             id,
             entry: entry.key(),
@@ -74,8 +75,8 @@ fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> 
 }
 
 async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
-    let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| retained::key_of(run, node)));
-    marks.extend(left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| retained::key_of_entry(&run.key(), entry)));
+    let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| MarkPaths::in_run(run).resource(node)));
+    marks.extend(left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| MarkPaths::in_stack(&run.key()).leftover(entry)));
     let mut savings = BTreeMap::new();
     for mark in marks {
         let holders = marks::holders(bucket, &mark).await?;

@@ -2,6 +2,7 @@
 
 pub(crate) mod undo;
 
+use ebb_model::StackKey;
 use ebb_api::saving::{RetainAnswer, RetainRequest};
 use ebb_engine::saving::Among;
 use ebb_model::request::saving::Saving;
@@ -20,11 +21,8 @@ pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result
     let run = Run {
         // It dates the choice.
         run_id: run_id(SESSION, deps.services.clock.now()),
-        prefix: place.prefix.clone(),
-        stack: request.stack.clone(),
-        region: region.unwrap_or_default().to_owned(),
         retain_resources: request.resources.clone(),
-        ..Run::default()
+..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
     };
     let run = match saving::with_region(&*place.bucket, &run).await {
         Ok(run) => run,

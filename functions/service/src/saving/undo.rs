@@ -1,5 +1,6 @@
 //! `undo-retain`: lets the template decide about saved data again. It deletes nothing.
 
+use ebb_model::StackKey;
 use ebb_api::saving::{UndoAnswer, UndoRequest};
 use ebb_model::{Bucket, Result, Run, RunResult};
 use ebb_runtime::places::OpenPlace;
@@ -16,11 +17,8 @@ pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<Und
     }
     let place = OpenPlace::open(&request.place, region, "undo-retain", &deps.services, &deps.guardrails).await?;
     let run = Run {
-        prefix: place.prefix.clone(),
-        stack: request.stack.clone(),
-        region: region.unwrap_or_default().to_owned(),
         retain_resources: request.resources.clone(),
-        ..Run::default()
+..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
     };
     match undo_in(&*place.bucket, &run, request.agreed.as_deref(), deps).await {
         Err(wrong) if matches!(wrong.run_result, RunResult::StackNotFound | RunResult::InvalidRequest) => {

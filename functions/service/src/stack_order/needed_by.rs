@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_engine::neighbours::{fillers, sharers};
 use ebb_engine::outcome::NeededBy;
-use ebb_model::request::split_id;
+use ebb_model::request::region_and_stack;
 use ebb_model::{Result, Run, RunResult};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file::from_journal;
@@ -49,7 +49,7 @@ async fn find(run: &Run, deps: &PlannerDeps) -> Result<Ties> {
     let (survey, mut all) = tokio::try_join!(tree(at, &deps.guardrails, true), at.states())?;
     let Some(survey) = survey else { return Ok(Ties::default()) };
     // A caller that has only names does not know the regions yet.
-    let is_named = |stack: &str| run.goes_with.iter().any(|name| split_id("", name).1 == ebb_model::root_of(stack));
+    let is_named = |stack: &str| run.goes_with.iter().any(|name| region_and_stack("", name).1 == ebb_model::root_of(stack));
     all.states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
     all.journals.retain(|path| from_journal::stack_at(path).is_some_and(|key| key.prefix == run.prefix && is_named(&key.stack)));
     let seen = see_states(at, &survey, &all).await?;

@@ -1,5 +1,6 @@
 //! Finds the stacks that use a stack, also through others. It asks no guardrail, so it also answers for a kept or protected stack.
 
+use ebb_model::request::run::StateLocation;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::neighbours::Tie;
@@ -104,7 +105,5 @@ pub(crate) async fn ties_to_states(at: Neighbourhood<'_>, docs: &[(String, State
 
 /// A plan without options, because what a stack needs does not depend on a request.
 fn run_for(at: Neighbourhood<'_>, tree: &Tree) -> Run {
-    let Run { account, bucket, bucket_region, prefix, .. } = at.run.clone();
-    let stack = tree.stack.clone();
-    Run { account, bucket, bucket_region, prefix, stack, region: tree.region.clone(), dry_run: true, ..Run::default() }
+    StateLocation { target: None, ..at.run.location() }.dry_run(&tree.stack, &tree.region)
 }

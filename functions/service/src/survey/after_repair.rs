@@ -4,6 +4,7 @@
 //! the password is in there, so it marks the whole stack `Secrets` as unread. After the repair, each run for `Secrets` sees that mark,
 //! and works out what the preview's leftovers need, as a sweep of leftovers would.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::marks::holder::Holder;
@@ -20,7 +21,7 @@ use crate::survey::only_leftovers::{first_record, survey_of_states};
 
 /// It writes nothing, so a teardown and its plan get the same answer. Without such a mark, it makes no request.
 pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::ListedMarks) -> Result<Unwritten> {
-    let (path, mut unwritten) = (retained::mark_of_unread(&at.run.key()), Unwritten::new());
+    let (path, mut unwritten) = (MarkPaths::in_run(at.run).unread_stack(&at.run.stack), Unwritten::new());
     if !listed.may_have(&path) {
         return Ok(unwritten);
     }

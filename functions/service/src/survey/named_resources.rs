@@ -1,11 +1,12 @@
 //! Checks that the stack has the resources that `retainResources` and `confirmResources` name. A misspelt ID that is ignored can
 //! cost a database.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_engine::{Node, RunRecord, migrate};
 use ebb_model::cdkd::state::Schemas;
-use ebb_model::request::{label, short_id, split_id};
+use ebb_model::request::{label, short_id};
 use ebb_model::text::nearest::nearest;
 use ebb_model::{Bucket, RequestOption, Result, Run, RunError, RunResult, text};
 use ebb_store::cdkd::state_file;
@@ -37,7 +38,7 @@ pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Res
         (RequestOption::RetainResources.field(), &run.retain_resources),
         (RequestOption::ConfirmResources.field(), &run.confirm_resources),
     ] {
-        for (stack, logical_id) in ids.iter().map(|id| split_id(&run.stack, id)) {
+        for ResourceId { stack, logical_id } in ids.iter().map(|id| ResourceId::in_stack(&run.stack, id)) {
             let named = RequestedId { field, stack, logical_id };
             let is_known = nodes.iter().any(|node| node.stack == stack && node.row.logical_id == logical_id);
             if !is_known && !is_in_unread_stack(bucket, run, nodes, &named).await? {
@@ -83,7 +84,7 @@ fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
     let (run, row) = (&earlier.run, earlier.resources.get(&named.id()));
     match row {
         Some(row) => !run.dry_run && row.status.is_settled(),
-        None => run.retains(named.stack, named.logical_id) || run.confirms_id(named.stack, named.logical_id),
+        None => run.retains(ResourceId::new(named.stack, named.logical_id)) || run.confirms_id(ResourceId::new(named.stack, named.logical_id)),
     }
 }
 

@@ -29,7 +29,7 @@ pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone)
     let marks = give_fates(Neighbourhood { run: &run, ..at }, nodes, retained::ListedMarks::read(at.bucket).await?, gone).await?;
     for (node, fate) in nodes.iter_mut().zip(fates) {
         let is_chosen = node.fate.is_retained_by_request() || node.fate.is_retained() && marks.chosen.contains_key(&node.id);
-        if is_chosen && at.run.confirms_id(&node.stack, &node.row.logical_id) {
+        if is_chosen && at.run.confirms_id(node.resource_id()) {
             ids.insert(node.id.clone());
         }
         node.fate = fate;

@@ -19,6 +19,7 @@ pub(crate) mod problems;
 mod summarize;
 mod wave;
 
+use ebb_model::request::run::StateLocation;
 use std::sync::Arc;
 
 pub(crate) use authorize::{authorize, check};
@@ -31,21 +32,15 @@ pub(crate) use wave::{turn, wave};
 use crate::handlers::planner::PlannerDeps;
 
 pub(crate) fn run_of(sweep: &Sweep, location: &Location, bucket_location: &BucketLocation, stack: &str, region: &str) -> Run {
-    Run {
-        run_id: sweep.sweep_id.clone(),
-        execution: sweep.execution.clone(),
-        timestamp: sweep.timestamp,
-        account: bucket_location.account.clone(),
-        bucket: bucket_location.bucket.clone(),
-        bucket_region: bucket_location.bucket_region.clone(),
-        prefix: location.prefix.clone(),
-        stack: stack.to_owned(),
-        region: region.to_owned(),
-        target: location.target.clone(),
-        dry_run: true,
-        options: sweep.options.clone(),
-        ..Run::default()
-    }
+    let BucketLocation { account, bucket, bucket_region } = bucket_location.clone();
+let location = StateLocation { account, bucket, bucket_region, prefix: location.prefix.clone(), target: location.target.clone() };
+Run {
+run_id: sweep.sweep_id.clone(),
+execution: sweep.execution.clone(),
+timestamp: sweep.timestamp,
+options: sweep.options.clone(),
+..location.dry_run(stack, region)
+}
 }
 
 fn location_of(sweep: &Sweep, location: usize) -> Result<&Location> {

@@ -4,6 +4,8 @@
 //! For example, the plan of `Api` deletes a function and retains a table that a key of `Data` encrypts. The dry run of `Data` then
 //! finds no state of `Api`, but a mark for the key. So it retains the key, and deletes the queue that the function has used.
 
+use ebb_engine::marks::changes;
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -55,12 +57,12 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &PlannerDeps)
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     let mut writes = Vec::new();
     for (node, holder) in retained_elsewhere::holders_for_planned(&run, &graph) {
-        let path = retained::key_of(&run, node);
+        let path = MarkPaths::in_run(&run).resource(node);
         writes.push(async move { marks::add(overlay, clock, &path, &[holder]).await });
     }
     try_at_once(writes).await?;
     record.delete_as_planned()?;
-    retained::end_requests(overlay, clock, &record, &graph).await?;
+    marks::write(overlay, clock, changes::after_deletes(&record, &graph)).await?;
     let states: Vec<&StateFile> = files.all().collect();
     for file in states {
         if record.counts().is_clean() {

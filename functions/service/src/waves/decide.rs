@@ -1,5 +1,7 @@
 //! Decides the next step of a run from the results of its last wave, and from what has changed around the stack since.
 
+use ebb_store::marks;
+use ebb_engine::marks::changes;
 use ebb_api::payload::PlanRequest;
 use ebb_engine::leftovers::facts_in_states::note_facts;
 use ebb_engine::retention::causes::Causes;
@@ -35,7 +37,7 @@ impl Planner<'_> {
         }
         let has_changed = !had_begun || other_stacks::count(&next) > marked;
         Box::pin(what_stays::write(self.at(), &mut next, graph, files, has_changed)).await?;
-        retained::end_requests(self.bucket, &*self.deps.services.clock, &next, graph).await?;
+        marks::write(self.bucket, &*self.deps.services.clock, changes::after_deletes(&next, graph)).await?;
         Ok(next)
     }
 

@@ -16,6 +16,7 @@ pub(crate) mod after_plans;
 mod decide;
 mod fence;
 
+use ebb_model::ResourceId;
 use ebb_api::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::waves::PlanContext;
@@ -411,7 +412,7 @@ impl Planner<'_> {
         }
         // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {
-            task.span = nesting::parts_of(&task.id).and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
+            task.span = ResourceId::parse(&task.id).and_then(|id| files.get(id.stack)?.span(id.logical_id));
         }
         Ok(answer)
     }

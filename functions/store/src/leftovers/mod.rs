@@ -5,6 +5,8 @@ pub mod adoptable;
 pub mod saved_rows;
 pub mod still_left;
 
+use crate::marks;
+use ebb_engine::marks::changes;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -128,7 +130,7 @@ pub async fn dismiss(
     // The marks come first: they count in every list and for every later deployment, and the entry is only hidden.
     let mut marked = read(bucket, key).await?.entries;
     marked.retain(|entry| is_meant(entry) && entry.needs_mark());
-    let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, clock, key, entry)).collect();
+    let writes: Vec<_> = marked.iter().map(|entry| marks::write(bucket, clock, changes::for_dismissals(key, &[entry]))).collect();
     try_at_once(writes).await.map_err(|error| LeftoversError::NotMarked(error.message))?;
     let marked: BTreeSet<String> = marked.iter().map(Entry::key).collect();
     let edit = |list: &mut List| {

@@ -1,6 +1,9 @@
 //! Reads and changes the objects of marks. Teardowns of different stacks share no lock, so every change is conditional.
 
+mod changes;
 pub mod retained;
+
+pub use changes::{end_for_leftovers, write, write_retained};
 
 use ebb_engine::marks::holder::{Holder, Mark};
 use ebb_engine::migrate;

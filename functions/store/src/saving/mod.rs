@@ -6,6 +6,8 @@ mod records;
 mod running;
 mod undo;
 
+use ebb_engine::marks::changes;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_api::leftovers::dismiss::Dismissed;
 use ebb_engine::leftovers::Entry;
 use ebb_engine::marks::holder::Holder;
@@ -61,11 +63,11 @@ impl Saver<'_> {
         }
         let saved = records.saved_with(run, named);
         for node in &named.nodes {
-            add_choice(self.bucket, self.clock, &retained::key_of(run, node), Holder::saved(run, node)).await?;
+            add_choice(self.bucket, self.clock, &MarkPaths::in_run(run).resource(node), Holder::saved(run, node)).await?;
         }
         let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
         for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
-            add_choice(self.bucket, self.clock, &retained::key_of(run, node), Holder::saved_with_its_stack(run, node)).await?;
+            add_choice(self.bucket, self.clock, &MarkPaths::in_run(run).resource(node), Holder::saved_with_its_stack(run, node)).await?;
         }
         self.save_leftovers(run, &named.entries).await?;
         for (key, holders) in records.key_holders(run, &saved.nodes) {
@@ -88,8 +90,8 @@ impl Saver<'_> {
             return Ok(());
         }
         for entry in entries.iter().filter(|entry| entry.needs_mark()) {
-            retained::note_choice_in_needs(self.bucket, self.clock, key, entry).await?;
-            add_choice(self.bucket, self.clock, &retained::key_of_entry(key, entry), Holder::saved_leftover(run, entry)).await?;
+            marks::write(self.bucket, self.clock, vec![changes::for_needs_of_chosen(key, &[entry])]).await?;
+            add_choice(self.bucket, self.clock, &MarkPaths::in_stack(key).leftover(entry), Holder::saved_leftover(run, entry)).await?;
         }
         Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
     }
@@ -120,11 +122,11 @@ pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool>
 
 /// The ID that the innermost such stack has in its parent, apart from the `ignored` IDs.
 async fn saved_stack(bucket: &dyn Bucket, key: &StackKey, ignored: &[&str]) -> Result<Option<String>> {
-    let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
+    
     let mut stack = key.stack.as_str();
     while let Some((parent, logical_id)) = nesting::split_nested(stack) {
         let id = format!("{parent}/{logical_id}");
-        let holders = marks::holders(bucket, &retained::key_by_id(&place, &id)).await?;
+        let holders = marks::holders(bucket, &MarkPaths::in_stack(key).by_id(&id)).await?;
         if holders.iter().any(|holder| holder.kind.is_choice()) && !ignored.contains(&id.as_str()) {
             return Ok(Some(id));
         }

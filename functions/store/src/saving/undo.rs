@@ -3,6 +3,7 @@
 //! It takes no lock. It reads the choices, then checks that no one is changing the stack, and removes only the choices that it has
 //! read. So a teardown that begins meanwhile can only retain too much. The marks change last: after a crash, the data is still saved.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_api::saving::UndoAnswer;
@@ -111,7 +112,7 @@ impl Saver<'_> {
 
     async fn holders_of(self, run: &Run, node: &Node) -> Result<Vec<FoundChoice>> {
         let mut found = Vec::new();
-        for path in retained::keys_of(run, node) {
+        for path in MarkPaths::in_run(run).all_for(node) {
             for holder in marks::holders(self.bucket, &path).await? {
                 found.push(FoundChoice { path: path.clone(), holder });
             }
@@ -128,7 +129,7 @@ impl Saver<'_> {
             for choices in all {
                 let mut changes = Vec::new();
                 for item in choices.items(&nodes) {
-                    changes.push(self.free_item(retained::key_of(run, item), choices));
+                    changes.push(self.free_item(MarkPaths::in_run(run).resource(item), choices));
                 }
                 try_at_once(changes).await?;
             }

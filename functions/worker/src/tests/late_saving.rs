@@ -1,5 +1,6 @@
 //! A saving counts until the delete begins.
 
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::holder::Holder;
 use ebb_engine::{Node, TaskOutcome};
 use ebb_model::{Code, Layout, Progress, Run, StateDoc, run_id};
@@ -29,7 +30,7 @@ async fn a_bucket_that_is_saved_during_the_run_is_neither_emptied_nor_deleted() 
             let state = json!({"version": 9, "resources": {"Uploads": row(BUCKET, saved, json!({}))}}).to_string();
             let state = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
             let (saving, node) = (Run { run_id: run_id("saving", at), ..run }, Node::new(stack, state.row("Uploads").unwrap()));
-            let (path, holder) = (retained::key_of(&saving, &node), Holder::request(&saving, &node));
+            let (path, holder) = (MarkPaths::in_run(&saving).resource(&node), Holder::request(&saving, &node));
             marks::add(&fixture.store.memory, &*fixture.deps.services.clock, &path, &[holder]).await.unwrap();
 
             let result = fixture.delete().await;

@@ -1,14 +1,52 @@
 //! Works out what an entry of a mark means. The stored form spreads that over several fields, so that older versions of Ebb can
 //! read it.
 
+use serde::{Deserialize, Serialize};
 use super::needs::FoundAs;
 use super::{Holder, HolderKind};
 
-// Entries that are not needs store one of these invented types in `marked_type`. A need applies only to a resource of that type,
-// so no rule for needs ever matches them.
-pub(super) const RETAINED_DATA: &str = "Ebb::RetainedData";
-pub(super) const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
-pub(super) const UNREAD_STACK: &str = "Ebb::Unread";
+// The stored form has these in place of a resource type. No resource has such a type, so an older Ebb takes none of them for a need.
+const RETAINED_DATA: &str = "Ebb::RetainedData";
+const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
+const UNREAD_STACK: &str = "Ebb::Unread";
+
+/// Says what an entry is about. A mark stores it as `markedType`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Option<String>", into = "Option<String>")]
+pub(super) enum Subject {
+/// Whatever has the mark. That holds for the need of a key, for a choice, and for each entry before version 4.
+#[default]
+Any,
+/// The resource of this type, and no other one with the same mark.
+Type(String),
+RetainedData,
+RetainedLogs,
+UnreadStack,
+}
+
+impl From<Option<String>> for Subject {
+fn from(marked_type: Option<String>) -> Subject {
+match marked_type.as_deref() {
+None => Subject::Any,
+Some(RETAINED_DATA) => Subject::RetainedData,
+Some(RETAINED_LOGS) => Subject::RetainedLogs,
+Some(UNREAD_STACK) => Subject::UnreadStack,
+Some(name) => Subject::Type(name.to_owned()),
+}
+}
+}
+
+impl From<Subject> for Option<String> {
+fn from(subject: Subject) -> Option<String> {
+match subject {
+Subject::Any => None,
+Subject::Type(name) => Some(name),
+Subject::RetainedData => Some(RETAINED_DATA.to_owned()),
+Subject::RetainedLogs => Some(RETAINED_LOGS.to_owned()),
+Subject::UnreadStack => Some(UNREAD_STACK.to_owned()),
+}
+}
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Meaning {
@@ -42,15 +80,15 @@ pub(crate) enum Chosen {
 
 impl Holder {
     pub(crate) fn meaning(&self) -> Meaning {
-        match (self.kind, self.marked_type.as_deref()) {
+        match (self.kind, &self.subject) {
             _ if self.is_unread => Meaning::UnreadMark,
             (HolderKind::Dismissal, _) => Meaning::Choice(Chosen::Dismissed),
             (HolderKind::Request, _) if self.is_inside => Meaning::Choice(Chosen::WithItsStack),
             (HolderKind::Request, _) if self.found_as == FoundAs::Deployed => Meaning::Choice(Chosen::WhileDeployed),
             (HolderKind::Request, _) => Meaning::Choice(Chosen::Named),
-            (_, Some(RETAINED_DATA)) => Meaning::RetainedData,
-            (_, Some(RETAINED_LOGS)) => Meaning::RetainedLogs,
-            (_, Some(UNREAD_STACK)) => Meaning::UnreadStack,
+            (_, Subject::RetainedData) => Meaning::RetainedData,
+            (_, Subject::RetainedLogs) => Meaning::RetainedLogs,
+            (_, Subject::UnreadStack) => Meaning::UnreadStack,
             (HolderKind::Dependent, _) => Meaning::NeededToWork,
             (HolderKind::Resource | HolderKind::Lasting, _) => Meaning::NeededByData,
         }

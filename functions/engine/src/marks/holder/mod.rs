@@ -16,6 +16,7 @@ mod other_copies;
 mod retention;
 mod saved;
 
+use meaning::Subject;
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
@@ -101,8 +102,8 @@ pub struct Holder {
     pub key: Option<String>,
     /// In the mark of an alias, this lists the regions in which the holder may use an alias of that name. Empty before version 4.
     alias_regions: BTreeSet<String>,
-    /// Names the type of the resource that the holder needs. `None` for a key, and before version 4.
-    marked_type: Option<String>,
+    #[serde(rename = "markedType")]
+    subject: Subject,
     found_as: FoundAs,
     /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
     /// what its resource needs, so a run writes the entry in advance.

@@ -1,6 +1,7 @@
 //! Makes and reads the entries of marks for snapshots and backups that no teardown has made. No list has these, so only AWS can
 //! tell when the last one is gone.
 
+use super::meaning::Subject;
 use ebb_model::{Row, Run};
 use serde::{Deserialize, Serialize};
 
@@ -65,6 +66,6 @@ impl Holder {
     /// Says whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's
     /// snapshots and backups.
     pub(crate) fn may_need_a_key(&self) -> bool {
-        self.is_resource() && self.kind != HolderKind::Dependent && self.marked_type.is_none()
+        self.is_resource() && self.kind != HolderKind::Dependent && self.subject == Subject::Any
     }
 }

@@ -1,9 +1,9 @@
 //! Makes and reads the entries of marks for data that someone has saved without a teardown. They count like those of
 //! `retainResources`.
 
+use ebb_model::ResourceId;
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::id::execution::run_id;
-use ebb_model::request::split_id;
 use ebb_model::{Run, StackKey, text};
 
 use super::needs::FoundAs;
@@ -28,7 +28,7 @@ impl Holder {
     /// Says whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
     /// instead of this entry, so that a person confirms the stack once, and not each data store in it.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
-        self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && split_id("", &self.id).0 == node.stack
+        self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && ResourceId::in_stack("", &self.id).stack == node.stack
     }
 
     /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.
@@ -55,7 +55,7 @@ impl Holder {
 
     /// Returns the stack that had the resource when the choice was made. `None` in version 1.
     pub(crate) fn chosen_in(&self) -> Option<StackKey> {
-        Some(StackKey::new(self.prefix.as_ref()?, split_id("", &self.id).0, &self.region))
+        Some(StackKey::new(self.prefix.as_ref()?, ResourceId::in_stack("", &self.id).stack, &self.region))
     }
 
     /// Says whether this entry may be about a resource of the run's stack, which records these `identities`. A resource can have

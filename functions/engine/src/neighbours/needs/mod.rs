@@ -1,5 +1,6 @@
 //! Which resources of a stack a neighbour names, and how.
 
+use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_catalog::parts::is_store;
@@ -201,8 +202,8 @@ impl Needable {
     }
 
     fn has_output(&self, read: &Import) -> bool {
-        let mut stacks = self.resources.iter().filter_map(|resource| nesting::parts_of(&resource.id));
-        stacks.any(|(stack, _)| read.reads(stack, &self.region))
+        let mut stacks = self.resources.iter().filter_map(|resource| ResourceId::parse(&resource.id));
+        stacks.any(|id| read.reads(id.stack, &self.region))
     }
 
     /// The resources that these outputs name. One whose value is not known, as after a partial teardown, may name any.

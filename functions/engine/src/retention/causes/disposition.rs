@@ -4,6 +4,7 @@
 //! For example, the request has `deleteRetained`, and names a table in `retainResources`. The table and its key both have the
 //! policy `Retain`. `deleteRetained` would delete the key, but spares it because the table needs it.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_model::{Code, Run};
@@ -23,7 +24,7 @@ pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons)
     for node in nodes.iter_mut() {
         node.fate = Fate::from_record(run, &node.stack, &node.row);
         if let Some(why) = requested.get(&node.id)
-            && !run.retains(&node.stack, &node.row.logical_id)
+            && !run.retains(node.resource_id())
         {
             node.fate = Fate::Retain(Retention::Marked(why.clone()));
         }
@@ -50,7 +51,7 @@ pub fn decide(nodes: &mut [Node], run: &Run, marks: &Spared, emptiers: &Reasons)
 fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Reasons) {
     for (handler, why) in emptiers_of(nodes, run, chosen) {
         let Node { stack, row, fate, .. } = &mut nodes[handler];
-        if !fate.is_retained() && !run.confirms_id(stack, &row.logical_id) {
+        if !fate.is_retained() && !run.confirms_id(ResourceId::new(stack, &row.logical_id)) {
             *fate = Fate::Retain(Retention::Marked(why));
         }
     }

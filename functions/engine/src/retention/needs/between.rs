@@ -9,6 +9,7 @@
 //! - Only an IAM policy of `Api` names that table. It is retained, too, because a program can have the name in its code.
 //! - `Api` has a record in a hosted zone of `Data`. The zone stays in the state of `Data` until that record is deleted.
 
+use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
 use ebb_model::Run;
 
@@ -72,7 +73,7 @@ impl NamedResource {
             is_exported,
             is_retained: fate.is_retained(),
             is_in_retain_resources: fate.is_retained_by_request(),
-            is_confirmed: run.confirms_id(stack, &row.logical_id),
+            is_confirmed: run.confirms_id(ResourceId::new(stack, &row.logical_id)),
         }
     }
 }

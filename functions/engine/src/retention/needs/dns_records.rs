@@ -5,6 +5,7 @@
 //! For example, a `RecordSetGroup` has the MX record of a saved zone, and an alias of a load balancer. Ebb deletes only the
 //! alias.
 
+use ebb_model::ResourceId;
 use ebb_model::cdkd::state::record_set_group::GROUP;
 use ebb_model::{Code, Row};
 
@@ -56,7 +57,7 @@ pub(crate) fn staying_records(
 ) -> Vec<usize> {
     let Node { stack, row: group, .. } = &links.nodes()[node];
     let mut staying = Vec::new();
-    if group.resource_type != GROUP || record.run.confirms_id(stack, &group.logical_id) {
+    if group.resource_type != GROUP || record.run.confirms_id(ResourceId::new(stack, &group.logical_id)) {
         return staying;
     }
     for zone in links.needed(node, |used, _| used == ZONE) {

@@ -56,7 +56,7 @@ pub(crate) fn retain_with_survivors(record: &mut RunRecord, links: &Links<'_>) {
     let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
     for survivors in [survivors, copies] {
         for Stay { node, survivor, with, link } in staying(links, &survivors, HowItStays::Retained, &record.resources) {
-            if link.yields_to_confirmation() && record.run.confirms_id(&nodes[node].stack, &nodes[node].row.logical_id) {
+            if link.yields_to_confirmation() && record.run.confirms_id(nodes[node].resource_id()) {
                 continue;
             }
             let why = match (survivor.cause, link) {

@@ -1,5 +1,6 @@
 //! Tests that `finish` writes the list of leftovers.
 
+use ebb_engine::marks::paths::MarkPaths;
 use std::time::Duration;
 
 use ebb_engine::leftovers::Entry;
@@ -158,7 +159,7 @@ async fn a_run_of_leftovers_ends_a_saving_only_while_it_has_its_lock() {
         let entry = json!({"kind": "retained", "id": "S/Orders", "type": "AWS::DynamoDB::Table", "physicalId": "orders", "why": "",
             "leftAt": 1, "runId": "earlier"});
         let entry: Entry = serde_json::from_value(entry).unwrap();
-        let (id, path) = (format!("S/{}", entry.name_in_run()), retained::key_of_entry(&key("S"), &entry));
+        let (id, path) = (format!("S/{}", entry.name_in_run()), MarkPaths::in_stack(&key("S")).leftover(&entry));
         let mut record = record();
         record.run.options.only_leftovers = Some(OnlyLeftovers::All);
         record.stacks.clear();

@@ -1,5 +1,6 @@
 //! A stop, or an error of S3, leaves no object that later runs would never remove.
 
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::leftovers::Life;
 use ebb_engine::marks::holder::Holder;
 use ebb_engine::{Node, Status, TaskOutcome, TaskResult};
@@ -23,7 +24,7 @@ async fn the_mark_of_a_resource_ends_if_its_delete_has_ended_after_a_stop() {
         let (bucket, record) = (&*fixture.bucket, fixture.stored().unwrap());
         let state = StateDoc::parse_to_read(fixture.body(&key("S").state()).unwrap().as_bytes(), Layout::Regional).unwrap();
         let queue = Node::all([("S", &state)]).into_iter().find(|node| node.id == "S/Queue").unwrap();
-        let mark = retained::key_of(&record.run, &queue);
+        let mark = MarkPaths::in_run(&record.run).resource(&queue);
         marks::add(bucket, fixture.clock(), &mark, &[Holder::request(&record.run, &queue)]).await.unwrap();
         let deleted = if is_deleted { "S/Queue" } else { "S~Child/Topic" };
         results::write(bucket, &record.run, &TaskResult::new(deleted, record.step, TaskOutcome::Deleted)).await.unwrap();

@@ -4,6 +4,8 @@
 
 mod endings;
 
+use ebb_engine::marks::paths::MarkPaths;
+use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::guardrails::self_protection::SelfProtection;
@@ -19,7 +21,6 @@ use ebb_engine::waves::LeftoverFate;
 use ebb_engine::{Graph, Guardrails, Node, RunRecord, waves};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::id::nesting;
-use ebb_model::request::split_id;
 use ebb_model::{Millis, RequestOption, Result, Run, RunResult, StackKey, text};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::leftovers::{adoptable, saved_rows};
@@ -148,7 +149,7 @@ pub(crate) async fn survey_of(
     let unread = around.lists.unreadable.iter().filter(|other| **other != key);
     let unread = Vec::from_iter(unread.map(|other| text::display(&other.leftovers())));
     for node in survey.graph.nodes().iter().filter(|node| !unread.is_empty() && outlasts_other_stacks(&node.row.resource_type)) {
-        if !run.confirms_id(&node.stack, &node.row.logical_id) {
+        if !run.confirms_id(node.resource_id()) {
             survey.found.verdict.add_need(&node.id, Need::Retain(retainers::why_unread(run, &unread)));
         }
     }
@@ -207,7 +208,7 @@ fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
     let retained =
         |id: &&String| !entries().any(|entry| entry.is_named_by(&Run { retain_resources: vec![(*id).clone()], ..run.clone() }));
     let confirmed =
-        |id: &&String| !entries().any(|entry| split_id(&run.stack, id) == (run.stack.as_str(), entry.name_in_run().as_str()));
+        |id: &&String| !entries().any(|entry| ResourceId::in_stack(&run.stack, id) == ResourceId::new(&run.stack, &entry.name_in_run()));
     let unknown = run.retain_resources.iter().find(retained).map(|id| (RequestOption::RetainResources.field(), id));
     let Some((field, id)) =
         unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| (RequestOption::ConfirmResources.field(), id)))
@@ -222,7 +223,7 @@ fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
 /// The marks that can make an entry stay.
 fn marks_of(run: &Run, choice: &ebb_engine::leftovers::LeftoversOfRun, node: &Node) -> Vec<String> {
     let key_marks = choice.entries.get(&node.id).into_iter().flat_map(ChosenLeftovers::key_marks);
-    retained::keys_of(run, node).into_iter().chain(key_marks).collect()
+    MarkPaths::in_run(run).all_for(node).into_iter().chain(key_marks).collect()
 }
 
 /// Returns the entries of the marks, by the ID of each leftover.
@@ -257,7 +258,7 @@ async fn add_marks(
         marked.entry(id.clone()).or_default().extend(counting);
     }
     // These end with the data, also for the keys of other stacks.
-    let key_marks = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), retained::mark_of_key(&run.region, id)]);
+    let key_marks = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), MarkPaths::in_run(run).kms_key(id)]);
     let key_marks: Vec<String> = key_marks.collect();
     choice.listed.marks.extend(key_marks);
     Ok(marked)

@@ -1,5 +1,6 @@
 //! Reads the states of a stack's tree: for its protection, and to tell which nested stacks its teardown deletes.
 
+use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_engine::Fate;
@@ -45,7 +46,7 @@ pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> R
                 Err(run_error) => unknown(run_error),
             };
         };
-        if !row.is_nested_stack() || !Fate::recorded(&row).is_deleted() || root_run.retains(parent, logical_id) {
+        if !row.is_nested_stack() || !Fate::recorded(&row).is_deleted() || root_run.retains(ResourceId::new(parent, logical_id)) {
             return Ok(false);
         }
         stack = parent;

@@ -20,7 +20,7 @@ use ebb_model::{Current, Millis, Row, Run, StackKey, root_of};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::meaning::{RETAINED_LOGS, UNREAD_STACK};
+use super::meaning::Subject;
 use super::{Holder, HolderKind, Mark, Meaning};
 use crate::Node;
 use crate::leftovers::{Entry, Kind, LOG_GROUP, Lives};
@@ -90,8 +90,7 @@ impl Mark {
 impl Holder {
     /// Makes the entry for a key's mark for `node`, data of a deployed stack that the run `seen_by` has found in the state `key`.
     pub(crate) fn deployed(seen_by: &Run, key: &StackKey, node: &Node) -> Holder {
-        let (prefix, region, stack) = (key.prefix.clone(), key.region.clone(), root_of(&key.stack).to_owned());
-        let there = Run { prefix, region, stack, run_id: seen_by.run_id.clone(), ..Run::default() };
+        let there = Run { run_id: seen_by.run_id.clone(), ..Run::for_stack(key.sibling(root_of(&key.stack))) };
         let holder = Holder::new(HolderKind::Resource, &there, node, &format!("has encrypted the data of {}", node.id));
         // A global table keeps its `Lasting` entry, so that Ebb later asks in the region of each replica. A database does not
         // need that kind, because Ebb asks for its backups in any case.
@@ -111,7 +110,8 @@ impl Holder {
     /// the type, a need for the cluster `orders` would also retain the instance `orders`.
     pub(crate) fn needing(self, marked: &Row) -> Holder {
         let is_key = marked.resource_type.starts_with("AWS::KMS::");
-        Holder { marked_type: (!is_key).then(|| main_type(&marked.shown_type()).to_owned()), ..self }
+        let subject = if is_key { Subject::Any } else { Subject::Type(main_type(&marked.shown_type()).to_owned()) };
+Holder { subject, ..self }
     }
 
     /// Notes, for the mark of an alias, the regions in which the holder names that alias. Every region can have an alias of that
@@ -134,7 +134,7 @@ impl Holder {
 
     /// Turns the entry into one for the mark of a whole stack whose state or list Ebb cannot read.
     pub(crate) fn for_unread_stack(self) -> Holder {
-        Holder { marked_type: Some(UNREAD_STACK.to_owned()), ..self }
+        Holder { subject: Subject::UnreadStack, ..self }
     }
 
     pub fn is_for_unread_stack(&self) -> bool {
@@ -145,7 +145,7 @@ impl Holder {
     /// stack's list has it.
     pub fn for_retained_logs(run: &Run, group: &Node) -> Holder {
         let holder = Holder::new(HolderKind::Dependent, run, group, "a deployment has retained it");
-        Holder { marked_type: Some(RETAINED_LOGS.to_owned()), ..holder }
+        Holder { subject: Subject::RetainedLogs, ..holder }
     }
 
     pub(crate) fn is_of_retained_logs(&self) -> bool {
@@ -189,7 +189,11 @@ impl Holder {
 
     /// Says whether the holder may need a resource of this type, and not another one with the same mark.
     pub(crate) fn may_need_type(&self, resource_type: &str) -> bool {
-        self.marked_type.as_deref().is_none_or(|marked| marked == main_type(resource_type))
+        match &self.subject {
+Subject::Any => true,
+Subject::Type(marked) => marked == main_type(resource_type),
+Subject::RetainedData | Subject::RetainedLogs | Subject::UnreadStack => false,
+}
     }
 
     /// Says whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because
@@ -201,7 +205,7 @@ impl Holder {
             Meaning::RetainedData => main_type(resource_type) == main_type(&self.resource_type),
             Meaning::NeededToWork => self.may_need_type(resource_type),
             Meaning::NeededByData | Meaning::UnreadMark => {
-                self.may_need_type(resource_type) && (self.marked_type.is_some() || ebb_catalog::parts::is_store(resource_type))
+                self.may_need_type(resource_type) && (self.subject != Subject::Any || ebb_catalog::parts::is_store(resource_type))
             }
         }
     }
@@ -220,7 +224,7 @@ impl Holder {
     /// unreadable mark covers everything, because that mark retains its resource anyway.
     pub fn covers(&self, new: &Holder) -> bool {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
-            && (self.marked_type.is_none() || self.marked_type == new.marked_type)
+            && (self.subject == Subject::Any || self.subject == new.subject)
             && (self.key.is_none() || self.key == new.key)
             && (!self.awaits_dismissal || new.awaits_dismissal)
             && (!new.is_retention() || self.is_retention() && self.stack() == new.stack())
