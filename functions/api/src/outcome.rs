@@ -121,7 +121,7 @@ impl Outcome {
 
     /// Words that can follow the name of a stack, or stand above a list of stacks.
     pub fn words(self, is_plan: bool) -> &'static str {
-        let (of_run, of_plan) = match self {
+        let (run_words, plan_words) = match self {
             Outcome::Deleted => ("deleted", "would be deleted"),
             Outcome::LeftoversDeleted => ("leftovers deleted", "leftovers would be deleted"),
             Outcome::NoLeftoverDeleted => ("no leftover could be deleted", "no leftover would be deleted"),
@@ -135,7 +135,7 @@ impl Outcome {
             Outcome::Failed => ("failed", "failed"),
             Outcome::Unknown => ("result not known", "result not known"),
         };
-        if is_plan { of_plan } else { of_run }
+        if is_plan { plan_words } else { run_words }
     }
 
     pub fn tone(self) -> Tone {

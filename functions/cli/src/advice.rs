@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn a_stack_that_others_use_has_commands_for_them_and_for_its_choices() {
-        let of = |stacks: Value| {
+        let advice_for = |stacks: Value| {
             let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Orders"]}}]);
             let output = json!({"result": "ActiveImports", "region": "x", "usedBy": {"stacks": stacks}, "choices": choices});
             commands(json!({"stack": "S", "deleteData": true}), output)
@@ -136,9 +136,9 @@ mod tests {
         let retain = "ebb destroy S --delete-data --retain-resource Orders --stack-region x";
         let then = "ebb destroy S --delete-data --stack-region x";
         let near = json!([{"stack": "A", "region": "x"}, {"stack": "B", "region": "x"}]);
-        assert_eq!(of(near), ["ebb destroy A B --stack-region x", then, retain]);
-        assert_eq!(of(json!([{"stack": "A", "region": "y"}])), ["ebb destroy A --stack-region y", then, retain]);
+        assert_eq!(advice_for(near), ["ebb destroy A B --stack-region x", then, retain]);
+        assert_eq!(advice_for(json!([{"stack": "A", "region": "y"}])), ["ebb destroy A --stack-region y", then, retain]);
         let far = json!([{"stack": "A", "region": "x", "prefix": "team"}]);
-        assert_eq!(of(far), ["ebb destroy A --stack-region x --state-prefix team", then, retain]);
+        assert_eq!(advice_for(far), ["ebb destroy A --stack-region x --state-prefix team", then, retain]);
     }
 }

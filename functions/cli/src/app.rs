@@ -255,7 +255,7 @@ mod tests {
             assert_eq!(error.result, RunResult::Refused);
             assert!(error.message.contains("the installation is Ebb 0.9.0 or older"), "{error}");
         }
-        let of_newer = json!({"error": {"runResult": "Refused", "message": "the installation is Ebb 7.0.0"}});
-        assert_eq!(read(of_newer).unwrap_err().message, "the installation is Ebb 7.0.0");
+        let newer_answer = json!({"error": {"runResult": "Refused", "message": "the installation is Ebb 7.0.0"}});
+        assert_eq!(read(newer_answer).unwrap_err().message, "the installation is Ebb 7.0.0");
     }
 }

@@ -40,7 +40,7 @@ pub(crate) async fn config(global: &Global) -> Result<SdkConfig> {
     }
     let http = aws_smithy_http_client::Builder::new().build_with_connector_fn(|settings, components| {
         let mut connector = Connector::builder().tls_provider(tls::Provider::Rustls(tls::rustls_provider::CryptoMode::Ring));
-        connector.set_connector_settings(settings.cloned()).set_sleep_impl(components.and_then(|of| of.sleep_impl()));
+        connector.set_connector_settings(settings.cloned()).set_sleep_impl(components.and_then(|parts| parts.sleep_impl()));
         connector.proxy_config(ProxyConfig::from_env()).build()
     });
     let mut loader = aws_config::defaults(BehaviorVersion::v2026_01_12())

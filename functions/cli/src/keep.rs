@@ -15,7 +15,7 @@ use ebb_render::actions::{StackWords, way_to_stop, with_account};
 use ebb_render::list::warning_despite_keep;
 use serde_json::{Value, json};
 
-use self::find::Purpose;
+use self::find::KeepPurpose;
 use self::pattern::{Taken, is_pattern};
 use crate::app::App;
 use crate::args::{Global, StackFlags};
@@ -109,7 +109,7 @@ pub(crate) async fn keep(
         Route::Direct(app) => app,
         Route::ByEvent(sender) => return by_event::keep(named, wish, &place, sender, global, screen).await,
     };
-    let Taken { stacks, misses } = named.find(Purpose::Keep, &place, app, screen).await?;
+    let Taken { stacks, misses } = named.find(KeepPurpose::Keep, &place, app, screen).await?;
     let requests: Vec<KeepRequest> = stacks.into_iter().map(|stack| wish.request(stack, &place)).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
     let (mut code, mut kept) = (0, Vec::new());
@@ -142,10 +142,10 @@ fn tell_misses(misses: &[Error], screen: &Screen) -> ExitCode {
 /// A sweep looks for a keep when its notice ends. What it still has announced is not saved.
 async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &Screen) -> Result<()> {
     let names = kept.iter().map(|one| one.stack.clone()).collect();
-    let of_stacks = Question::Stacks { place: place.clone(), dates_for: Some(names) };
-    let stacks: Stacks = app.ask(&of_stacks).await?;
+    let stacks_question = Question::Stacks { place: place.clone(), dates_for: Some(names) };
+    let stacks: Stacks = app.ask(&stacks_question).await?;
     for stack in kept {
-        let of_leftovers = Question::Leftovers {
+        let leftovers_question = Question::Leftovers {
             place: place.clone(),
             stack: Some(stack.stack.clone()),
             region: None,
@@ -153,11 +153,11 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
             dates: Dates::Earliest,
             is_for_restore: false,
         };
-        let left: Leftovers = app.ask(&of_leftovers).await?;
+        let left: Leftovers = app.ask(&leftovers_question).await?;
         let rows = stacks.stacks.iter().filter(|row| row.stack == stack.stack && row.region == stack.region);
         let entries = left.leftovers.iter().filter(|left| left.stack == **stack);
-        let of_entries = entries.map(|left| (&left.next, format!("leftovers of {}", stack.stack)));
-        for (next, what) in rows.map(|row| (&row.next, stack.stack.clone())).chain(of_entries) {
+        let entry_fates = entries.map(|left| (&left.next, format!("leftovers of {}", stack.stack)));
+        for (next, what) in rows.map(|row| (&row.next, stack.stack.clone())).chain(entry_fates) {
             if let Some(warning) = next.as_ref().and_then(|next| warning_despite_keep(next, &what, &clock::when)) {
                 screen.warn(warning);
             }
@@ -186,7 +186,7 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
 
 pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> Result<ExitCode> {
     let place = named.at.place.place(app.home())?;
-    let Taken { stacks, misses } = named.find(Purpose::Release, &place, app, screen).await?;
+    let Taken { stacks, misses } = named.find(KeepPurpose::Release, &place, app, screen).await?;
     stacks.iter().try_for_each(|stack| place.check_stack(&stack.stack, Some(&stack.region)))?;
     let mut code = 0;
     for stack in &stacks {

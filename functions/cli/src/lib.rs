@@ -1,5 +1,15 @@
 //! The command `ebb`: a client of the installation. It starts and follows executions, and asks the installation's functions about stacks.
 //! It deletes nothing of a user's itself, so the guardrails always apply.
+//!
+//! | folder or file | what it has |
+//! | --- | --- |
+//! | `teardown`, `plan` | `ebb plan` and `ebb destroy`, and how a plan is printed |
+//! | `sweep`, `schedule`, `leftovers`, `restore`, `list`, `history`, `report`, `doctor` | the commands with these names |
+//! | `keep`, `save`, `unlock`, `watch`, `stop` | the same for the small commands |
+//! | `args`, `commands`, `request`, `times`, `help`, `usage` | the arguments, the options that they set, and the help |
+//! | `app`, `aws`, `accounts`, `bucket` | how the command reaches the installation and other accounts |
+//! | `executions`, `find`, `ended`, `waits` | how it starts, finds and follows an execution |
+//! | `screen`, `table`, `problems`, `advice`, `error` | what it prints, and how |
 
 mod accounts;
 mod advice;

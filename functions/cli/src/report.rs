@@ -41,18 +41,18 @@ pub(crate) struct ReportArgs {
 /// A report, and the place that has it.
 struct Wanted {
     place: Place,
-    of: ReportOf,
+    subject: ReportOf,
 }
 
 impl Wanted {
     async fn ask(&self, app: &App) -> Result<Page> {
-        app.ask(&Question::Report { place: self.place.clone(), of: self.of.clone() }).await
+        app.ask(&Question::Report { place: self.place.clone(), of: self.subject.clone() }).await
     }
 }
 
 pub(crate) async fn report(args: &ReportArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let (of, page) = read(args, app, screen).await?;
-    let name = match of {
+    let (subject, page) = read(args, app, screen).await?;
+    let name = match subject {
         ReportOf::Sweep { sweep_id } => format!("sweep-{sweep_id}"),
         ReportOf::Stack { stack, .. } => {
             format!("{stack}-{}", page.object.rsplit('/').next().unwrap_or_default().trim_end_matches(".report.html"))
@@ -71,7 +71,7 @@ pub(crate) async fn report(args: &ReportArgs, app: &App, screen: &Screen) -> Res
 /// The bucket can have a report for longer than Step Functions has its execution, so it is asked first.
 async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf, Page)> {
     let name = args.sweep.as_ref().or(args.run.as_ref()).or(args.stack.as_ref()).map_or("", String::as_str);
-    let of = match (&args.sweep, &args.stack) {
+    let subject = match (&args.sweep, &args.stack) {
         (Some(id), _) => Some(ReportOf::Sweep { sweep_id: id.clone() }),
         (None, Some(stack)) => {
             Some(ReportOf::Stack { stack: stack.clone(), region: args.at.stack_region.clone(), run_id: args.run.clone() })
@@ -79,9 +79,9 @@ async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf
         (None, None) => None,
     };
     let (place, mut missing) = (args.at.place.place(app.home())?, None);
-    if let Some(wanted) = of.map(|of| Wanted { place, of }) {
+    if let Some(wanted) = subject.map(|subject| Wanted { place, subject }) {
         match wanted.ask(app).await {
-            Ok(page) => return Ok((wanted.of, page)),
+            Ok(page) => return Ok((wanted.subject, page)),
             Err(error) if error.result.is_refusal() => missing = Some(error),
             Err(error) => return Err(error),
         }
@@ -97,16 +97,16 @@ async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf
     };
     let is_id = is_run_id(name) || name.starts_with("arn:");
     let is_bare_id = is_id && args.run.is_none() && args.sweep.is_none();
-    let execution = execution.ok_or_else(|| missing.filter(|_| !is_bare_id).unwrap_or_else(unknown))?;
+    let missing = if is_bare_id { None } else { missing };
+    let execution = execution.ok_or_else(|| missing.unwrap_or_else(unknown))?;
     let wanted = wanted_by_execution(&execution, args, app, screen)?;
     let page = wanted.ask(app).await?;
-    Ok((wanted.of, page))
+    Ok((wanted.subject, page))
 }
 
 fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, screen: &Screen) -> Result<Wanted> {
     let (title, watch) = (execution.title(), advice::command(&app.global, Verb::Watch.with_name(execution.name())));
-    let stack = args.stack.as_ref().filter(|_| args.run.is_some());
-    if stack.is_some_and(|stack| *stack != execution.subject()) {
+    if args.run.is_some() && args.stack.as_ref().is_some_and(|stack| *stack != execution.subject()) {
         return Err(Error::invalid(format!("that run is {title}: leave the stack out, or name another run")));
     }
     let none = |why: &str| {
@@ -122,7 +122,7 @@ fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, scre
         let accounts = args.at.place.accounts();
         places.retain(|place| accounts.is_empty() || accounts.contains(&app.account_of(place)));
         if let [place] = &places[..] {
-            return Ok(Wanted { place: place.clone(), of: ReportOf::Sweep { sweep_id } });
+            return Ok(Wanted { place: place.clone(), subject: ReportOf::Sweep { sweep_id } });
         }
         for place in &places {
             let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), app.account_of(place));
@@ -137,8 +137,8 @@ fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, scre
     if output.report.is_none() && output.result.is_refusal() {
         return Err(none(", because it was refused at once"));
     }
-    let of = ReportOf::Stack { stack: execution.subject(), region: output.region, run_id: Some(execution.run_id()) };
-    Ok(Wanted { place: Place::from_request(&execution.teardown_request()), of })
+    let subject = ReportOf::Stack { stack: execution.subject(), region: output.region, run_id: Some(execution.run_id()) };
+    Ok(Wanted { place: Place::from_request(&execution.teardown_request()), subject })
 }
 
 /// The places that have a report of the sweep, and agree with the flags.

@@ -214,10 +214,8 @@ impl Screen {
         if let Some(recording) = &self.recording {
             return recording.width;
         }
-        self.lines
-            .size_checked()
-            .filter(|_| self.lines.is_term())
-            .map_or(usize::MAX / 2, |(_, columns)| usize::from(columns).max(40))
+        let size = if self.lines.is_term() { self.lines.size_checked() } else { None };
+        size.map_or(usize::MAX / 2, |(_, columns)| usize::from(columns).max(40))
     }
 
     pub(crate) fn heading(&self, tone: Tone, heading: impl AsRef<str>) {

@@ -83,7 +83,10 @@ struct Column {
 impl Column {
     /// The value that all rows have.
     fn only_value(&self) -> Option<&String> {
-        let first = self.cells.iter().flatten().next().filter(|_| self.kind != ColumnKind::Name)?;
+        if self.kind == ColumnKind::Name {
+            return None;
+        }
+        let first = self.cells.iter().flatten().next()?;
         self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == ColumnKind::Place, |cell| cell == first)).then_some(first)
     }
 
@@ -228,7 +231,9 @@ fn fit(columns: &mut Vec<Column>, room: usize) {
         columns.remove(last);
     }
     let excess = used(columns).saturating_sub(room);
-    if let Some(n) = owner(columns).filter(|_| excess > 0) {
+    if excess > 0
+        && let Some(n) = owner(columns)
+    {
         columns[n].width = columns[n].width.saturating_sub(excess);
         if columns[n].width < SHORTEST_OWNER {
             columns.remove(n);

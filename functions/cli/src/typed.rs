@@ -113,9 +113,10 @@ mod tests {
         use Verb::*;
         let ebb = Ebb { profile: Some("my team".to_owned()), ..Ebb::new("tidy", "eu-west-1") };
         let place = json!({"region": "us-west-2", "bucket": "states", "prefix": "team/a", "target": {"roleArn": ROLE}});
-        let of_stacks = [List, Plan, Destroy, Keep, Release, Save, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers, Restore];
+        let stack_verbs =
+            [List, Plan, Destroy, Keep, Release, Save, Unlock, Leftovers, DeleteLeftovers, DismissLeftovers, Restore];
         let others = [Watch, Stop, Sweep, AddSchedule, EnableSchedule, DisableSchedule, History, Report, Doctor];
-        for verb in of_stacks.into_iter().chain(others) {
+        for verb in stack_verbs.into_iter().chain(others) {
             let (command, has_place) = fullest(verb);
             let line = if has_place { ebb.write_at(command, &Request::from_json(&place)) } else { ebb.write(command) };
             let typed = Typed::parse(&line).unwrap_or_else(|error| panic!("{line}: {error}"));

@@ -30,9 +30,16 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Ma
 
 fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
     let (name, place) = name(run);
-    let settled = run.attention.as_ref().filter(|_| !run.is_open());
-    let class = run.outcome().filter(|_| settled.is_none()).map_or("soft", |outcome| outcome.tone().class());
-    let since = settled.filter(|_| run.outcome() != Some(Outcome::StaysOnPurpose)).map(|since| format!("; {}", since.in_words()));
+    let settled = if run.is_open() { None } else { run.attention.as_ref() };
+    let class = match run.outcome() {
+        Some(outcome) if settled.is_none() => outcome.tone().class(),
+        _ => "soft",
+    };
+    let since = if run.outcome() == Some(Outcome::StaysOnPurpose) {
+        None
+    } else {
+        settled.map(|since| format!("; {}", since.in_words()))
+    };
     html! {
         div.end {
             i.dot.(class) {}

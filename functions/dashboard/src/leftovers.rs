@@ -93,7 +93,7 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let warnings = ebb_store::at_once(checks).await;
     Ok(html! {
         @for warning in warnings.iter().flatten() { (warning) }
-        @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("some leftovers may be missing here: {error}")))) }
+        @for error in lists.iter().filter_map(|listed| listed.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("some leftovers may be missing here: {error}")))) }
         @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "Nothing is listed. Retained resources, final snapshots, keys and log groups appear here after a teardown." } }
@@ -130,8 +130,8 @@ pub(crate) async fn ask_to_delete(
 ) -> Result<Markup> {
     let plain = Options { only_leftovers: Some(OnlyLeftovers::All), ..Options::default() };
     let data = Options { delete_data: true, ..plain.clone() };
-    let mut wider = [Options { delete_retained: true, ..data.clone() }, data].into_iter().filter(|_| *with_data);
-    let options = wider.find(|options| deps.guardrails.check_options(&stack.stack, options).is_ok()).unwrap_or(plain);
+    let wider = if *with_data { vec![Options { delete_retained: true, ..data.clone() }, data] } else { Vec::new() };
+    let options = wider.into_iter().find(|options| deps.guardrails.check_options(&stack.stack, options).is_ok()).unwrap_or(plain);
     let request = Request { options, ..Request::from(stack) };
     crate::teardown::plan_for(request, widget, deps).await
 }
@@ -271,9 +271,10 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Overview
 fn way_back(stack: &StackRef, deps: &OverviewDeps) -> Markup {
     let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
     let ebb = Ebb::from_execution(&execution, deps.services.defaults.as_ref());
-    let next = ebb.advise("To restore the stack", Verb::Restore.alone(), &Request::from(stack));
+    let is_nested = root_of(&stack.stack) != stack.stack;
+    let next = if is_nested { None } else { ebb.advise("To restore the stack", Verb::Restore.alone(), &Request::from(stack)) };
     html! {
-        @if let Some(next) = next.filter(|_| root_of(&stack.stack) == stack.stack) {
+        @if let Some(next) = next {
             p.small.soft.back { (next.effect) ": " code { (next.command) } }
         }
     }

@@ -109,7 +109,7 @@ fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
                 @let what = sentence(&what);
                 @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
                 @if let Some(how_far) = how_far { (bar(how_far)) }
-                @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(&row.stack, last, &why, widget)) }
+                @if is_of_last_teardown && let Some(last) = &row.last_teardown { (left(&row.stack, last, &why, widget)) }
                 @else if is_above(&why) { div.small.soft { "See the note above." } }
                 @else if !why.is_empty() { div.small.soft { (sentence(&why)) } }
             }

@@ -117,7 +117,7 @@ struct Form<'a> {
 async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let (stack, output, view) = (&dry_run.request.stack, &dry_run.output, &dry_run.view);
     let is_of_leftovers = dry_run.request.options.is_of_leftovers();
-    let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
+    let (Some(plan), RunResult::DryRun) = (&output.plan, output.result) else {
         return Ok(html! {
             h2 { @if is_of_leftovers { "The leftovers of " (stack) " cannot be deleted now" } @else { (stack) " cannot be torn down now" } }
             div.card.note {
@@ -286,7 +286,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     let refuse = |what: &str| ebb_model::Refusal::PlanNotValid.because(format!("nothing was deleted: {what}"));
     let found = read(name, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;
     let DryRun { request, started_at, output, .. } = &found;
-    let made = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun);
+    let made = if output.result == RunResult::DryRun { output.plan.as_ref() } else { None };
     let Some(made) = made.filter(|made| made.id.is_some() && widget.now.saturating_sub(*started_at) <= VALID) else {
         return Err(refuse("the plan is too old. Press Tear down in the list again"));
     };
@@ -335,9 +335,9 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     // A second press of the button starts nothing, because the name is the same.
     let execution = deps.machines.start_teardown(&format!("{DASHBOARD_PREFIX}{name}"), &teardown).await?;
     tracing::info!(stack = %request.stack, execution, "teardown started");
-    let of = if request.options.is_of_leftovers() { "the leftovers of " } else { "" };
+    let part = if request.options.is_of_leftovers() { "the leftovers of " } else { "" };
     Ok(html! {
-        (widget.message(Tone::Good, &format!("the teardown of {of}{} has started. Close this window to watch it in the dashboard", request.stack)))
+        (widget.message(Tone::Good, &format!("the teardown of {part}{} has started. Close this window to watch it in the dashboard", request.stack)))
         @if let Some(link) = links::execution(&execution) { p { a href=(link) target="_blank" { "Execution" } } }
     })
 }

@@ -49,6 +49,6 @@ pub use guardrails::Guardrails;
 pub use neighbours::state_summary::StateSummary;
 pub use outcome::{ReportFiles, RunOutput};
 pub use record::status::Status;
-pub use record::wave::{Task, TaskMode, TaskOutcome, TaskResult};
+pub use record::wave::{RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
 pub use record::{ResourceRecord, RunRecord};
 pub use waves::CriticalPath;

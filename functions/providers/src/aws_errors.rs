@@ -13,7 +13,7 @@ use crate::every_type::{Sample, bench};
 use crate::testing::{Bench, Script, existing};
 
 #[derive(Deserialize)]
-struct Table {
+struct ErrorTable {
     errors: Vec<Row>,
 }
 
@@ -43,7 +43,7 @@ enum Class {
 
 #[tokio::test(start_paused = true)]
 async fn every_error_of_real_aws_has_the_expected_effect() {
-    let table: Table = serde_json::from_str(include_str!("../aws-errors.json")).unwrap();
+    let table: ErrorTable = serde_json::from_str(include_str!("../aws-errors.json")).unwrap();
     assert!(table.errors.len() > 190);
     let mut wrong = Vec::new();
     for row in &table.errors {

@@ -83,7 +83,7 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
             status: Status::Deleted,
             started_at: START + from * 100,
             ended_at: START + to * 100,
-            waited_for: Some(format!("Shop/{waited_for}")).filter(|_| !waited_for.is_empty()),
+            waited_for: (!waited_for.is_empty()).then(|| format!("Shop/{waited_for}")),
             ..ResourceRecord::default()
         };
         record.resources.insert(format!("Shop/{name}"), resource);

@@ -12,7 +12,7 @@ use crate::command::{Command, Ebb, Flag, NextCommand, Verb};
 
 /// The commands of one call, in the order in which a person needs them.
 #[derive(Default)]
-pub struct Call {
+pub struct CallCommands {
     /// It only shows more.
     pub details: Option<NextCommand>,
     /// These end the call, after any deletes by hand.
@@ -21,7 +21,7 @@ pub struct Call {
     pub dismissal: Option<NextCommand>,
 }
 
-impl Call {
+impl CallCommands {
     pub fn all(self) -> Vec<NextCommand> {
         self.details.into_iter().chain(self.ending).chain(self.dismissal).collect()
     }
@@ -29,7 +29,7 @@ impl Call {
     /// For a screen with many calls.
     pub fn shortest(self) -> Vec<NextCommand> {
         let has_other = self.details.is_some() || !self.ending.is_empty();
-        if has_other { Call { dismissal: None, ..self }.all() } else { self.all() }
+        if has_other { CallCommands { dismissal: None, ..self }.all() } else { self.all() }
     }
 }
 
@@ -70,29 +70,29 @@ pub fn commands_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -
     call_for_stuck(stuck, ebb, request).all()
 }
 
-pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> Call {
+pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> CallCommands {
     if !is_stack_name(&stuck.stack) {
-        return Call::default();
+        return CallCommands::default();
     }
     let writer = Writer { ebb, stack: &stuck.stack, request, left_before: stuck.left_before };
     match &stuck.orphans {
         Some(orphans) if *orphans != Orphans::default() => writer.for_orphans(orphans),
-        _ if stuck.more > 0 => Call {
+        _ if stuck.more > 0 => CallCommands {
             details: Some(writer.command("To see them, with their commands", Verb::Leftovers.with_name(&stuck.stack))),
-            ..Call::default()
+            ..CallCommands::default()
         },
         _ => {
             let ids = std::slice::from_ref(&stuck.id);
             let delete = (!stuck.deleted_with.is_empty()).then(|| writer.delete("To delete it", &stuck.deleted_with, ids));
-            Call { ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)), ..Call::default() }
+            CallCommands { ending: Vec::from_iter(delete), dismissal: Some(writer.leave(ids)), ..CallCommands::default() }
         }
     }
 }
 
 impl Writer<'_> {
-    fn for_orphans(&self, Orphans { to_confirm, by_hand, to_dismiss, .. }: &Orphans) -> Call {
+    fn for_orphans(&self, Orphans { to_confirm, by_hand, to_dismiss, .. }: &Orphans) -> CallCommands {
         let all = [&to_confirm[..], by_hand, to_dismiss].concat();
-        let mut call = Call::default();
+        let mut call = CallCommands::default();
         if all.len() > to_confirm.len() {
             call.details = Some(
                 self.command("To see what to look for in AWS", Verb::Leftovers.with_name(self.stack).flags([Flag::Verbose])),

@@ -13,6 +13,8 @@ use ebb_model::text::count;
 use ebb_model::time::words::roughly;
 use ebb_model::{Millis, RunResult, text};
 
+use crate::actions::When;
+
 /// One thing that is true of a stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
@@ -37,7 +39,6 @@ impl Statement {
 }
 
 /// Writes a time for the reader.
-type When<'a> = &'a dyn Fn(Millis) -> String;
 
 /// All that a person should know about it, the most important first.
 pub fn stack_outlook(stack: &ListedStack, when: When<'_>) -> Vec<Statement> {
@@ -50,9 +51,11 @@ pub fn stack_outlook(stack: &ListedStack, when: When<'_>) -> Vec<Statement> {
         let why = "it has no state, because its first deployment was cancelled, has failed or still runs";
         all.push(Statement::new(Some(Tone::Note), "deployment not finished", why));
     }
-    all.extend(
-        stack.last_teardown.as_ref().filter(|_| !stack.is_deleted_in_part()).map(|last| last_teardown_statement(last, when)),
-    );
+    if !stack.is_deleted_in_part()
+        && let Some(last) = &stack.last_teardown
+    {
+        all.push(last_teardown_statement(last, when));
+    }
     if let Some(other) = &stack.stays_with {
         all.push(Statement::new(
             Some(Tone::Good),

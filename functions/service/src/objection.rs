@@ -1,9 +1,8 @@
 //! Keeps stacks or saves data for another account. The planner's check calls this, because an event can only start a teardown's
 //! state machine. It deletes nothing, so only `AllowedTargetRoles` limits it.
 
-use ebb_model::StackKey;
 use ebb_api::objection::{KeepOfStack, KeepWish, ObjectionAnswer, ObjectionRequest, Trouble};
-use ebb_model::{Refusal, Result, Run, RunResult, StackRef};
+use ebb_model::{Refusal, Result, Run, RunResult, StackKey, StackRef};
 use ebb_render::actions::StackWords;
 use ebb_runtime::places::OpenPlace;
 use ebb_store::keeps::UnreadKeep;

@@ -1,12 +1,11 @@
 //! Reads what the names in `retainResources` and `confirmResources` can mean. `ebb_model::request::resource_names` has the rule.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::{Entry, Kind, List, Lives};
 use ebb_engine::migrate;
 use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, are_known, refuse_inherited_confirmation, resolve};
-use ebb_model::{Bucket, Result, Run};
+use ebb_model::{Bucket, ResourceId, Result, Run};
 
 use crate::cdkd::state_file::tree;
 use crate::leftovers::saved_rows;

@@ -23,7 +23,7 @@ use crate::retained::{self, Retained};
 use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row, taken_over};
 
 /// `Err` has the result of a task that ends with this step.
-type Step<T> = Result<T, Box<TaskResult>>;
+type Attempt<T> = Result<T, Box<TaskResult>>;
 
 pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
     let job = Job { run: &request.run, task: &request.task, key, logical_id, deps, started };
@@ -65,13 +65,13 @@ pub(crate) struct Subject<'a> {
 }
 
 impl Job<'_> {
-    async fn steps(&self) -> Step<TaskResult> {
+    async fn steps(&self) -> Attempt<TaskResult> {
         let Job { run, task, key, deps, started, .. } = *self;
         let bucket = deps.services.accounts.bucket(run).await.map_err(|error| self.unavailable(&error))?;
         let fence = self.fence(&bucket);
         let row = self.read_lock_and_row(&*bucket, &*fence).await?;
-        if task.mode == TaskMode::CheckRetained {
-            return Ok(retained::check(Retained { run, task, key, row: &row }, bucket, deps, started + SOFT_BUDGET).await);
+        if let TaskMode::CheckRetained(check) = &task.mode {
+            return Ok(retained::check(Retained { run, task, check, key, row: &row }, bucket, deps, started + SOFT_BUDGET).await);
         }
         let resource = self.allowed_resource(&row)?;
 
@@ -109,7 +109,7 @@ impl Job<'_> {
     }
 
     /// Asks the resource's own service for all that can stop the delete.
-    async fn check_resource(&self, subject: Subject<'_>, row: &Row, bucket: &Arc<dyn Bucket>) -> Step<()> {
+    async fn check_resource(&self, subject: Subject<'_>, row: &Row, bucket: &Arc<dyn Bucket>) -> Attempt<()> {
         let Job { task, key, deps, .. } = *self;
         let checks = async {
             self.check_leftover(subject, row, &**bucket).await?;
@@ -142,7 +142,7 @@ impl Job<'_> {
 
     /// A saving counts until the delete begins. A failure also stops the deletes of all that the data needs, such as its key, and the
     /// next teardown retains both.
-    async fn check_saving(&self, row: &Row, bucket: &dyn Bucket) -> Step<()> {
+    async fn check_saving(&self, row: &Row, bucket: &dyn Bucket) -> Attempt<()> {
         if self.is_read_only() || !self.task.callback_context.is_empty() {
             return Ok(());
         }
@@ -155,7 +155,7 @@ impl Job<'_> {
     }
 
     fn is_read_only(&self) -> bool {
-        matches!(self.task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained)
+        matches!(self.task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained(_))
     }
 
     fn is_with_check(&self) -> bool {
@@ -171,7 +171,7 @@ impl Job<'_> {
     }
 
     /// Reads both at the same time, because most tasks are only these two short reads and one call.
-    async fn read_lock_and_row(&self, bucket: &dyn Bucket, fence: &dyn Fence) -> Step<Row> {
+    async fn read_lock_and_row(&self, bucket: &dyn Bucket, fence: &dyn Fence) -> Attempt<Row> {
         let blank = self.blank();
         // After a stop, Ebb still has to find out which deletes have ended, whatever the parameter says by now.
         let schemas = if self.is_read_only() { Schemas::ALL } else { self.deps.guardrails.schemas };
@@ -184,7 +184,7 @@ impl Job<'_> {
     }
 
     /// The resource of the row, unless the state, the request or a guardrail forbids its delete.
-    fn allowed_resource(&self, row: &Row) -> Step<Resource> {
+    fn allowed_resource(&self, row: &Row) -> Attempt<Resource> {
         let Job { run, key, deps, .. } = *self;
         let blank = self.blank();
         let mut resource = row::check(&blank, row, key, run, deps)?;
@@ -218,7 +218,7 @@ impl Job<'_> {
     }
 
     /// Runs in the check, and again right before the delete: no lock prevents others from adopting a leftover in between.
-    async fn check_leftover(&self, subject: Subject<'_>, row: &Row, bucket: &dyn Bucket) -> Step<()> {
+    async fn check_leftover(&self, subject: Subject<'_>, row: &Row, bucket: &dyn Bucket) -> Attempt<()> {
         let has_begun = !self.task.is_preflight() && !self.task.callback_context.is_empty();
         if row.origin() != Some(Origin::Leftover) || self.task.mode == TaskMode::CheckExists || has_begun {
             return Ok(());
@@ -234,7 +234,7 @@ impl Job<'_> {
     }
 
     /// Ebb neither empties nor deletes data that has the protect tag in AWS.
-    async fn check_protect_tag(&self, subject: Subject<'_>) -> Step<()> {
+    async fn check_protect_tag(&self, subject: Subject<'_>) -> Attempt<()> {
         if self.task.mode == TaskMode::CheckExists {
             return Ok(());
         }
@@ -247,7 +247,7 @@ impl Job<'_> {
         }
     }
 
-    async fn check_age_of_objects(&self, subject: Subject<'_>) -> Step<()> {
+    async fn check_age_of_objects(&self, subject: Subject<'_>) -> Attempt<()> {
         if self.task.mode != TaskMode::Check {
             return Ok(());
         }
@@ -258,7 +258,7 @@ impl Job<'_> {
     }
 
     /// Asks for deletion protection, data and blockers. A preflight check ends here, and so does a delete that they refuse.
-    async fn check_guards_and_blockers(&self, subject: Subject<'_>) -> Step<()> {
+    async fn check_guards_and_blockers(&self, subject: Subject<'_>) -> Attempt<()> {
         if !self.is_with_check() {
             return Ok(());
         }

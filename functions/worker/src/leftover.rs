@@ -4,15 +4,15 @@
 //! CloudFormation has the resource if a stack has one with this ID and type, or if a deleted stack has retained it since Ebb
 //! listed it. If the answer is not certain, as during an import, the leftover stays in its list.
 
-use ebb_model::ResourceId;
 use std::sync::Arc;
 
 use ebb_engine::leftovers::parts::whole_of;
 use ebb_engine::leftovers::{Entry, List, Lives, WhyEntryStays};
 use ebb_engine::{Guardrails, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Proof, Schemas};
-use ebb_model::id::nesting;
-use ebb_model::{Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, Row, Run, RunError};
+use ebb_model::{
+    Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, ResourceId, Row, Run, RunError,
+};
 use ebb_providers::with_fence;
 use ebb_store::leftovers;
 use ebb_store::leftovers::saved_rows;
@@ -50,7 +50,7 @@ pub(crate) async fn read(
 ) -> Result<Row, Box<TaskResult>> {
     let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
     let is_of_stack = ResourceId::parse(&task.id).is_some_and(|id| id.stack == run.stack);
-    let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
+    let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained(_)) && task.callback_context.is_empty();
     let found = if is_of_stack { found } else { None };
     let bar = match found {
         None => WhyEntryStays::new(Code::RetainedByRequest, "someone has removed it from the list of leftovers"),

@@ -36,7 +36,6 @@ mod taken_over;
 #[cfg(test)]
 mod tests;
 
-use ebb_model::ResourceId;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -45,7 +44,7 @@ use ebb_api::payload::{DeleteRequest, WorkerRequest};
 use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
 use ebb_model::aws::Services;
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, Provider, Result, Run, RunError, RunResult, StackKey};
+use ebb_model::{Bucket, Provider, ResourceId, Result, Run, RunError, RunResult, StackKey};
 use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
 use ebb_store::record::results;

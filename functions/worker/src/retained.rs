@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ebb_engine::{Task, TaskOutcome, TaskResult};
+use ebb_engine::{RetainedCheck, Task, TaskOutcome, TaskResult};
 use ebb_model::{Bucket, Context, DeleteError, Millis, Preflight, Provider, Resource, Row, Run, StackKey};
 use ebb_providers::with_fence;
 
@@ -17,13 +17,14 @@ use crate::outcome::{preflight_result, unavailable};
 pub(crate) struct Retained<'a> {
     pub(crate) run: &'a Run,
     pub(crate) task: &'a Task,
+    pub(crate) check: &'a RetainedCheck,
     pub(crate) key: &'a StackKey,
     pub(crate) row: &'a Row,
 }
 
 /// The result has `already` only if AWS says that the resource does not exist.
 pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps: &Deps, soft_deadline: Millis) -> TaskResult {
-    let Retained { run, task, key, row } = retained;
+    let Retained { run, task, check, key, row } = retained;
     let blank = TaskResult::new(&task.id, task.step, TaskOutcome::InProgress);
     let resource = match row.to_resource(key, true) {
         Ok(resource) => resource,
@@ -52,15 +53,15 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         soft_deadline,
     };
     let holders = Holders { bucket: &bucket, deps, ctx: &ctx };
-    let mut gone = holders.gone_in(&task.marks).await;
-    holders.add_older_choices(&mut gone, &task.marks, row).await;
+    let mut gone = holders.gone_in(&check.marks).await;
+    holders.add_older_choices(&mut gone, &check.marks, row).await;
     let blank = TaskResult { callback_context: gone.to_context(), ..blank };
-    match with_fence(Arc::new(ReadOnly), exists(&*provider, &resource, task, &ctx)).await {
+    match with_fence(Arc::new(ReadOnly), exists(&*provider, &resource, check, &ctx)).await {
         Ok(exists) => {
-            let blockers = if exists && task.probe.is_none() { staying(&*provider, &resource, &ctx).await } else { None };
+            let blockers = if exists && check.probe.is_none() { staying(&*provider, &resource, &ctx).await } else { None };
             let is_adopted = exists && crate::leftover::is_in_cloudformation(&*provider, &resource, &ctx).await;
             let created_at =
-                if exists { with_fence(Arc::new(ReadOnly), date(&*provider, &resource, task, &ctx)).await } else { None };
+                if exists { with_fence(Arc::new(ReadOnly), date(&*provider, &resource, check, &ctx)).await } else { None };
             let result = TaskResult {
                 already: !exists,
                 is_adopted,
@@ -74,17 +75,22 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
     }
 }
 
-async fn date(provider: &dyn Provider, resource: &Resource, task: &Task, ctx: &Context<'_>) -> Option<Millis> {
-    let resource = task.probe.as_ref()?.to_date(resource)?;
+async fn date(provider: &dyn Provider, resource: &Resource, check: &RetainedCheck, ctx: &Context<'_>) -> Option<Millis> {
+    let resource = check.probe.as_ref()?.to_date(resource)?;
     provider.current(&resource, ctx).await.ok()?.created_at
 }
 
 /// A candidate may have left its state long ago, so a resource with its name can be another one.
-async fn exists(provider: &dyn Provider, resource: &Resource, task: &Task, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+async fn exists(
+    provider: &dyn Provider,
+    resource: &Resource,
+    check: &RetainedCheck,
+    ctx: &Context<'_>,
+) -> Result<bool, DeleteError> {
     if !provider.exists(resource, ctx).await? {
         return Ok(false);
     }
-    let Some(probe) = &task.probe else { return Ok(true) };
+    let Some(probe) = &check.probe else { return Ok(true) };
     let Ok(current) = provider.current(resource, ctx).await else { return Ok(true) };
     // With the same name and the same key, it has probably been restored from the candidate, and needs what that has needed.
     let has_its_key = current.key.as_deref().is_some_and(|key| probe.may_have_had(key));

@@ -2,7 +2,7 @@
 //! resource is read.
 
 use ebb_engine::log_groups::made_by_aws::LogGroup;
-use ebb_engine::{Fate, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_engine::{Fate, RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Schemas, is_journal_id};
 use ebb_model::{Bucket, Code, Resource, Result, Row, Run, RunError, StackKey};
 use ebb_store::cdkd::state_file::StateFile;
@@ -21,9 +21,7 @@ pub(crate) async fn read(
     run: &Run,
     schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
-    if task.mode == TaskMode::CheckRetained
-        && let Some(probe) = task.probe.as_ref()
-    {
+    if let TaskMode::CheckRetained(RetainedCheck { probe: Some(probe), .. }) = &task.mode {
         return Ok(probe.row(logical_id, &task.resource_type));
     }
     if run.is_of_leftovers() {

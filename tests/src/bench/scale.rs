@@ -81,13 +81,13 @@ pub(super) struct App {
 
 /// Every check and every delete succeeds, and every candidate is gone.
 fn done(task: &ebb_engine::Task) -> TaskResult {
-    if task.probe.is_some() {
+    if task.retained_check().is_some_and(|check| check.probe.is_some()) {
         return TaskResult {
             already: true,
             ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_model::Preflight::Clear))
         };
     }
-    if matches!(task.mode, ebb_engine::TaskMode::Check | ebb_engine::TaskMode::CheckRetained) {
+    if matches!(task.mode, ebb_engine::TaskMode::Check | ebb_engine::TaskMode::CheckRetained(_)) {
         let key_use = task.asks_for_key_use.then(Box::default);
         return TaskResult { key_use, ..TaskResult::new(&task.id, task.step, TaskOutcome::Checked(ebb_model::Preflight::Clear)) };
     }

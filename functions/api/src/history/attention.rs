@@ -34,7 +34,8 @@ impl Attention {
     /// or a plan, if a sweep meets it: that does not count it as a failure either.
     pub fn after_failure(execution: &str, output: &RunOutput) -> Attention {
         let is_of_sweep = ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
-        match output.refusal.filter(|_| output.result.is_refusal()) {
+        let refusal = if output.result.is_refusal() { output.refusal } else { None };
+        match refusal {
             Some(refusal) if refusal.is_guardrail() || refusal == Refusal::Kept => Attention::Spared,
             Some(refusal) if is_of_sweep && is_meant_to_stay(refusal) => Attention::Spared,
             _ if is_of_sweep && output.result == RunResult::StackNotFound => Attention::Gone,

@@ -95,7 +95,7 @@ impl HistoryRun {
         let left = |stack: &str, region: &str, account: Option<&str>, number: Option<usize>, code: String| {
             let account = account.filter(|account| !account.is_empty()).unwrap_or(home);
             let own = Vec::from_iter(locations.iter().filter(|location| account_of(location, home) == account));
-            let only = number.and_then(|n| locations.get(n)).or(own.first().copied().filter(|_| own.len() == 1));
+            let only = number.and_then(|n| locations.get(n)).or(if own.len() == 1 { own.first().copied() } else { None });
             let stack = StackAt {
                 stack: stack.to_owned(),
                 region: Some(region.to_owned()).filter(|region| !region.is_empty()),

@@ -318,12 +318,12 @@ impl HistoryRun {
 
     /// The page of its report. `None` for a sweep with several.
     pub fn only_report(&self) -> Option<&str> {
-        self.reports.first().filter(|_| self.reports.len() == 1).map(String::as_str)
+        if let [only] = &self.reports[..] { Some(only) } else { None }
     }
 
     /// What the request of a teardown says of its place. `None` if the request is not valid.
     pub fn place(&self) -> Option<Place> {
-        Place::deserialize(&self.request).ok().filter(|_| self.request.is_object())
+        if self.request.is_object() { Place::deserialize(&self.request).ok() } else { None }
     }
 
     /// The same for others to read: it says that a role needs an external ID, but not which one.

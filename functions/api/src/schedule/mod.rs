@@ -70,7 +70,7 @@ pub fn refuse_confirmations(request: &Request) -> Result<()> {
 /// Stands for an external ID, which nothing shows. No request takes it.
 pub const HIDDEN_ID: &str = "<external ID>";
 
-/// What a schedule sets besides its times.
+/// What a schedule sets apart from its times.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Settings {
@@ -203,9 +203,9 @@ mod tests {
             let select = json!({"tags": {"external": "yes"}});
             json!({"request": {"externalID": id, "target": {"externalId": id}, "accounts": [{"externalId": id}], "select": select}})
         };
-        let of = |input: String| Settings::from_definition(&Definition { input, ..Definition::default() }).input;
-        assert_eq!(of(with("hunter2").to_string()), with("<external ID>"));
-        assert_eq!(of("{externalId: hunter2}".to_owned()), json!(null));
+        let input_of = |input: String| Settings::from_definition(&Definition { input, ..Definition::default() }).input;
+        assert_eq!(input_of(with("hunter2").to_string()), with("<external ID>"));
+        assert_eq!(input_of("{externalId: hunter2}".to_owned()), json!(null));
     }
 
     #[test]

@@ -37,13 +37,13 @@ impl Stamp {
     }
 
     /// Whether Scheduler makes the input of this execution from that of this schedule.
-    pub fn is_same_input(of_schedule: &str, of_execution: &str) -> bool {
+    pub fn is_same_input(scheduled: &str, started: &str) -> bool {
         let without_comment = |input: &str| {
             let mut input: Value = serde_json::from_str(input).ok()?;
             input.as_object_mut()?.shift_remove(COMMENT);
             Some(input)
         };
-        without_comment(of_schedule).is_some_and(|input| Some(input) == without_comment(of_execution))
+        without_comment(scheduled).is_some_and(|input| Some(input) == without_comment(started))
     }
 
     /// From the input of an execution.

@@ -38,7 +38,7 @@ impl Reference {
     fn add(&mut self, command: &Command, name: &str) {
         for arg in command.get_arguments().filter(|arg| !arg.is_positional() && !arg.is_hide_set()) {
             let (written, meaning) = (written(arg), meaning(arg));
-            let of = match arg.get_long() {
+            let takers = match arg.get_long() {
                 // The other commands take the flag, but refuse a caller from another account.
                 Some("app-account") => "plan, destroy, keep, save, leftovers delete, doctor",
                 _ if arg.is_global_set() => "all commands",
@@ -46,10 +46,10 @@ impl Reference {
             }
             .to_owned();
             match self.flags.iter_mut().find(|flag| flag.written == written && flag.meaning == meaning) {
-                Some(flag) => flag.commands.push(of),
+                Some(flag) => flag.commands.push(takers),
                 None => {
                     let heading = arg.get_help_heading().unwrap_or(OTHERS).to_owned();
-                    self.flags.push(Flag { heading, written, meaning, commands: vec![of] });
+                    self.flags.push(Flag { heading, written, meaning, commands: vec![takers] });
                 }
             }
         }
@@ -117,7 +117,7 @@ fn written(arg: &Arg) -> String {
 
 fn meaning(arg: &Arg) -> String {
     let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
-    let default = arg.get_default_values().first().filter(|_| arg.get_action().takes_values());
+    let default = if arg.get_action().takes_values() { arg.get_default_values().first() } else { None };
     let default = default.map(|value| format!(" [default: {}]", value.display())).unwrap_or_default();
     let variable = arg.get_env().map(|name| format!(" [variable: {}]", name.display())).unwrap_or_default();
     format!("{help}{default}{variable}")

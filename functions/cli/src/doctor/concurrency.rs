@@ -63,16 +63,16 @@ mod tests {
 
     #[test]
     fn settings_are_proposed_only_if_the_workers_can_take_more_than_half_of_the_limit() {
-        let of = |resources, stacks| Concurrency { resources, stacks, reserved: None };
+        let limits = |resources, stacks| Concurrency { resources, stacks, reserved: None };
         for (now, limit, expected) in [
             (DEFAULTS, 1000, None),
-            (of(100, 10), 800, None),
-            (DEFAULTS, 400, Some(of(40, 3))),
-            (DEFAULTS, 50, Some(of(16, 1))),
-            (DEFAULTS, 10, Some(of(3, 1))),
-            (of(1, 10), 10, Some(of(1, 3))),
-            (of(5, 1), 10, None),
-            (DEFAULTS, 0, Some(of(1, 1))),
+            (limits(100, 10), 800, None),
+            (DEFAULTS, 400, Some(limits(40, 3))),
+            (DEFAULTS, 50, Some(limits(16, 1))),
+            (DEFAULTS, 10, Some(limits(3, 1))),
+            (limits(1, 10), 10, Some(limits(1, 3))),
+            (limits(5, 1), 10, None),
+            (DEFAULTS, 0, Some(limits(1, 1))),
             (Concurrency { reserved: Some(20), ..DEFAULTS }, 100, None),
         ] {
             assert_eq!(proposal(now, limit), expected, "{now:?} of {limit}");

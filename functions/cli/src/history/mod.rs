@@ -51,7 +51,10 @@ pub(crate) async fn history(args: &HistoryArgs, app: &App, screen: &Screen) -> R
         let page: History = app.ask(&Question::History { filter: filter.clone(), after: history.next.clone() }).await?;
         let described = page.described;
         history.append(page);
-        let Some(next) = history.next.as_ref().filter(|_| history.goes_on(&filter)) else { break };
+        let Some(next) = &history.next else { break };
+        if !history.goes_on(&filter) {
+            break;
+        }
         busy.says(format!("Reading the executions before {}", clock::when(next.at.min(clock::now()))));
         pace.wait_after(described).await;
     }
@@ -62,7 +65,8 @@ pub(crate) async fn history(args: &HistoryArgs, app: &App, screen: &Screen) -> R
     let is_at_home = filter.accounts.iter().all(|account| *account == app.installation.account);
     let tells_of_notice = is_at_home && !screen.is_json && !filter.failed && history.runs.iter().any(announced::has_notice);
     show::history(&history.shown(&filter), &filter, &ebb, screen);
-    if let Some(name) = filter.name.as_deref().filter(|_| tells_of_notice)
+    if tells_of_notice
+        && let Some(name) = filter.name.as_deref()
         && let Err(error) = announced::show(name, &args.at, app, screen).await
     {
         screen.warn(format!("Ebb cannot tell what the running sweeps have announced: {}", error.message));

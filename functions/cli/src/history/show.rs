@@ -13,7 +13,7 @@ use ebb_render::advice::requests::for_others;
 use ebb_render::advice::sweep::Commands;
 use ebb_render::advice::{Occasion, advise, with_retained};
 use ebb_render::command::{Ebb, Flag, InTerminal, NextCommand, Verb, hiding_external_id};
-use ebb_render::leftovers::Call;
+use ebb_render::leftovers::CallCommands;
 use ebb_render::view::{Length, ResultView, TeardownEnd, causes, causes_above_commands, said, whole_causes};
 use serde_json::{Value, json};
 
@@ -54,7 +54,7 @@ pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: 
 }
 
 fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
-    let of = filter.name.as_deref().map_or_else(String::new, |name| format!(" of {}", text::display(name)));
+    let whose = filter.name.as_deref().map_or_else(String::new, |name| format!(" of {}", text::display(name)));
     let what = if filter.failed { "failed" } else { "run" };
     let when = match (shown.more_until, filter.since) {
         (Some(_), _) => "as far as the command has looked back".to_owned(),
@@ -69,7 +69,7 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
         false if filter.name.is_some() => " `ebb list` shows what is announced or scheduled.",
         _ => "",
     };
-    format!("No teardown or sweep{of} has {what}{} {when}.{hint}", if is_narrow { " there" } else { "" })
+    format!("No teardown or sweep{whose} has {what}{} {when}.{hint}", if is_narrow { " there" } else { "" })
 }
 
 fn table(runs: &[HistoryRun], screen: &Screen) {
@@ -79,7 +79,7 @@ fn table(runs: &[HistoryRun], screen: &Screen) {
     };
     let regions = BTreeSet::from_iter(runs.iter().filter_map(|run| run.stack.as_ref()?.region.as_ref()));
     let has_both_columns = regions.len() > 1 && runs.iter().any(|run| run.accounts != runs[0].accounts);
-    // Beside a region and an account, a time of day would push the result onto a second line.
+    // With a region and an account, a time of day would push the result onto a second line.
     let is_narrow = has_both_columns && screen.width() < WIDE_TERMINAL && !screen.is_verbose;
     let ended = if is_narrow { clock::ago } else { clock::when };
     Table::new(runs)
@@ -141,7 +141,9 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     let places = Places::among(stacks.map(place));
     let has_commands = filter.name.is_some() || filter.run_id.is_some() || screen.is_verbose;
     let mut all = Vec::from_iter(told.iter().flat_map(|run| problems_of(run, runs, places, has_commands, ebb, screen)));
-    all.iter_mut().filter(|_| !has_commands).for_each(|problem| problem.commands.clear());
+    if !has_commands {
+        all.iter_mut().for_each(|problem| problem.commands.clear());
+    }
     let objection = |left| Problem { title: Outcome::StaysOnPurpose.words(false).to_owned(), ..about(left, places) };
     all.extend(runs.iter().filter(|run| has_commands && run.attention.is_none()).flat_map(spared).map(objection));
     problems::print(&all, screen);
@@ -153,14 +155,14 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
         open => screen.heading(Tone::Bad, format!("{open} runs need attention.")),
     }
     let example = open.iter().find_map(|run| run.stack.as_ref().map(|at| &at.stack).or(run.sweep.as_ref()));
-    if let Some(example) = example.filter(|_| !has_commands) {
+    if !has_commands && let Some(example) = example {
         screen.command("To see the commands that help, name a stack or a sweep", &ebb.write(Verb::History.with_name(example)));
     }
 }
 
 /// The sweep that has deleted a stack and the sweep of its leftovers can have the same call.
 fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
-    let mut all: Vec<(StuckLeftover, Call)> = Vec::new();
+    let mut all: Vec<(StuckLeftover, CallCommands)> = Vec::new();
     for run in runs.iter().filter(|run| !run.stuck.is_empty()) {
         let commands = Commands::from_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
         for left in &run.stuck {
@@ -202,7 +204,7 @@ fn problems_of(
 ) -> Vec<Problem> {
     let found = advice::found_region(&run.teardown_request(), run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
     let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
-    let of_stack = |left: &LeftStack| Problem {
+    let stack_problem = |left: &LeftStack| Problem {
         title: format!("left by the {}", name(run)),
         tone: Some(tone::Tone::Note),
         commands: commands_for_stack(left, run, ebb),
@@ -219,7 +221,9 @@ fn problems_of(
     details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
     let step = view.map_or(run.next_step.as_deref().map(said), |view| view.next_step);
     // The step of a teardown introduces its commands.
-    details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)));
+    if run.is_open() && (has_commands || run.kind == RunKind::Sweep) {
+        details.extend(step);
+    }
     let title = match run.outcome() {
         Some(outcome) if run.attention.is_some() => outcome.words(false).to_owned(),
         _ => run.headline(),
@@ -239,7 +243,7 @@ fn problems_of(
         commands: [ways, commands_for_run(run, ebb)].concat(),
         more_alike: 0,
     };
-    untold(run, runs).into_iter().map(of_stack).chain([own]).collect()
+    untold(run, runs).into_iter().map(stack_problem).chain([own]).collect()
 }
 
 /// The stacks of a sweep that need attention, without those whose teardown is among `runs`.
@@ -278,8 +282,8 @@ fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> O
 
 fn later_run_that_met_other_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
     let stack = run.stack.as_ref()?;
-    let of_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
-    let last = HistoryRun::last_that_met_other_lock(of_stack, run.started_at)?;
+    let same_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
+    let last = HistoryRun::last_that_met_other_lock(same_stack, run.started_at)?;
     (last.execution != run.execution).then_some(last)
 }
 
@@ -293,12 +297,12 @@ fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<Ne
 
 fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     let mut commands = Vec::from_iter(sweep_again(run, ebb));
-    let of_run =
+    let run_command =
         |effect: &str, verb: Verb| NextCommand { effect: effect.to_owned(), command: ebb.write(verb.with_name(&run.run_id)) };
-    commands.extend(run.ended_at.is_none().then(|| of_run("To follow it", Verb::Watch)));
+    commands.extend(run.ended_at.is_none().then(|| run_command("To follow it", Verb::Watch)));
     // The keeper writes the report of a stopped teardown, also in an account where the history does not look for it.
     let has_report = !run.reports.is_empty() || (run.kind == RunKind::Teardown && run.result == Some(RunResult::Interrupted));
-    commands.extend(has_report.then(|| of_run("To save the report", Verb::Report)));
+    commands.extend(has_report.then(|| run_command("To save the report", Verb::Report)));
     commands
 }
 

@@ -15,7 +15,7 @@ use crate::request::quoting_stack;
 use crate::screen::Screen;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(super) enum KeepPurpose {
     Keep,
     Release,
 }
@@ -27,7 +27,7 @@ enum Word {
 
 impl NamedStacks {
     /// A pattern takes the stacks that exist or are being deployed. For a release, it also takes those that are gone and still kept.
-    pub(super) async fn find(&self, purpose: Purpose, place: &Place, app: &App, screen: &Screen) -> Result<Taken> {
+    pub(super) async fn find(&self, purpose: KeepPurpose, place: &Place, app: &App, screen: &Screen) -> Result<Taken> {
         let words = self.read_words(purpose, app).await?;
         let mut taken = Taken::default();
         let mut candidates = Candidates {
@@ -40,7 +40,7 @@ impl NamedStacks {
         if self.stacks.iter().any(|word| is_pattern(word)) {
             let _busy = screen.busy("Reading the states");
             candidates.stacks = listed_stacks(place, app).await?;
-            if purpose == Purpose::Release {
+            if purpose == KeepPurpose::Release {
                 match app.ask(&Question::Keeps { place: place.clone() }).await {
                     Ok(kept) => add_unlisted(kept, &mut candidates.stacks),
                     Err(error) => taken.miss(keeps_unknown(error)),
@@ -57,7 +57,7 @@ impl NamedStacks {
                 }
             }
         }
-        if purpose == Purpose::Keep {
+        if purpose == KeepPurpose::Keep {
             for pattern in &patterns {
                 warn_of_leftovers(pattern, &taken, &candidates, app, screen).await;
             }
@@ -66,7 +66,7 @@ impl NamedStacks {
     }
 
     /// One wrong word stops the command before it has changed anything, and the error names all of them.
-    async fn read_words(&self, purpose: Purpose, app: &App) -> Result<Vec<Word>> {
+    async fn read_words(&self, purpose: KeepPurpose, app: &App) -> Result<Vec<Word>> {
         let mut words = Vec::new();
         let mut errors = Vec::new();
         let mut right_words = Vec::new();
@@ -87,12 +87,12 @@ impl NamedStacks {
         Ok(words)
     }
 
-    async fn read_word(&self, typed: &str, purpose: Purpose, app: &App) -> Result<Word> {
+    async fn read_word(&self, typed: &str, purpose: KeepPurpose, app: &App) -> Result<Word> {
         if is_pattern(typed) {
             return Pattern::parse(typed).map(Word::Pattern);
         }
         // A keep outlives a stack that cdkd has destroyed.
-        if let (Purpose::Release, Some(region)) = (purpose, &self.at.stack_region) {
+        if let (KeepPurpose::Release, Some(region)) = (purpose, &self.at.stack_region) {
             return Ok(Word::Name(StackRef { stack: typed.to_owned(), region: region.clone() }));
         }
         let one = OneStack { stack: typed.to_owned(), at: self.at.clone() };

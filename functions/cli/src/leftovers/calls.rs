@@ -7,7 +7,7 @@ use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::text;
 use ebb_model::text::count;
 use ebb_render::command::Ebb;
-use ebb_render::leftovers::{Call, call_for_stuck, stuck_in_words};
+use ebb_render::leftovers::{CallCommands, call_for_stuck, stuck_in_words};
 
 use super::by_stack;
 use crate::accounts::Answers;
@@ -15,10 +15,10 @@ use crate::screen::{Screen, Tone};
 
 pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
     let mut calls = Vec::new();
-    for of in &answers.found {
-        for (stack, leftovers) in by_stack(&of.answer) {
+    for found in &answers.found {
+        for (stack, leftovers) in by_stack(&found.answer) {
             for left in StuckLeftover::all_in_list(stack, leftovers.iter().map(|left| &left.entry)) {
-                let mut call = in_place(&left, &of.place, ebb);
+                let mut call = in_place(&left, &found.place, ebb);
                 // The table above has them.
                 call.details.take_if(|_| screen.is_verbose);
                 calls.push((left, call));
@@ -28,11 +28,11 @@ pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Scre
     show(calls, screen);
 }
 
-pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> Call {
+pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> CallCommands {
     call_for_stuck(left, ebb, &place.request_for(&left.stack, &left.region))
 }
 
-pub(crate) fn show(mut calls: Vec<(StuckLeftover, Call)>, screen: &Screen) {
+pub(crate) fn show(mut calls: Vec<(StuckLeftover, CallCommands)>, screen: &Screen) {
     let stacks = BTreeSet::from_iter(calls.iter().map(|(left, _)| (&left.stack, &left.region, &left.account))).len();
     if stacks == 0 {
         return;

@@ -1,21 +1,19 @@
 //! `ebb leftovers dismiss`. People also use it to save data, so it says when it has not.
 
-use ebb_model::ResourceId;
 use ebb_api::leftovers::dismiss::{DismissRequest, Dismissed};
 use ebb_api::payload::KeeperRequest;
 use ebb_api::query::{Dates, Leftovers};
 use ebb_api::saving::RetainRequest;
-use ebb_model::id::nesting;
 use ebb_model::request::json::set;
 use ebb_model::request::saving::Risk;
 use ebb_model::text::{count, sentence};
-use ebb_model::{Request, text};
+use ebb_model::{Request, ResourceId, text};
 use ebb_render::actions::accounts_in_words;
 use ebb_render::saving::SavingWords;
 use ebb_render::view::ProblemGroup;
 use serde_json::json;
 
-use super::table::Purpose;
+use super::table::TablePurpose;
 use super::{Filter, by_stack, entries, find, is_complete, show, similar_stacks, tell_what_is_missing};
 use crate::accounts::{Answers, OfPlace};
 use crate::app::App;
@@ -46,7 +44,7 @@ pub(super) async fn dismiss(args: &DismissArgs, app: &App, screen: &Screen) -> R
         tell_nothing_saved(args, &answers, app, screen).await;
         return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
     }
-    let code = show(&answers, Some(stack), Purpose::Dismissal, screen);
+    let code = show(&answers, Some(stack), TablePurpose::Dismissal, screen);
     let shown = entries(&answers).count();
     if entries(&answers).any(|left| left.entry.is_begun_create() && !left.entry.facts.needs.is_empty()) {
         screen.warn(
@@ -60,7 +58,7 @@ pub(super) async fn dismiss(args: &DismissArgs, app: &App, screen: &Screen) -> R
     }
     let Dismissed { dismissed, risks } = send(&answers, app, screen).await?;
     let mut message = format!("{} dismissed; nothing in AWS was changed", count(dismissed, "leftover"));
-    let accounts = Vec::from_iter(answers.found.iter().map(|of| app.account_of(&of.place).to_owned()));
+    let accounts = Vec::from_iter(answers.found.iter().map(|before_slash| app.account_of(&before_slash.place).to_owned()));
     if !accounts.is_empty() {
         message += &format!(" ({})", accounts_in_words(&accounts));
     }
@@ -124,14 +122,17 @@ async fn tell_nothing_saved(args: &DismissArgs, answers: &Answers<Leftovers>, ap
     let mut stack = args.stack.as_str();
     let mut resources = args.name.clone();
     // People write `Shop/Carts` for a resource of a stack.
-    if resources.is_empty() && let Some(ResourceId { stack: of, logical_id: name }) = ResourceId::parse(stack) {
-        stack = of;
+    if resources.is_empty()
+        && let Some(ResourceId { stack: before_slash, logical_id: name }) = ResourceId::parse(stack)
+    {
+        stack = before_slash;
         resources.push(name.to_owned());
     }
     let mut groups = Vec::new();
     // Whoever filters by kind or age does not mean all data, and a choice lasts.
     let is_clear = !resources.is_empty() || args.filter.kind.is_empty() && args.filter.older_than.is_none();
-    for OfPlace { place, .. } in answers.found.iter().filter(|_| is_clear) {
+    let asked: &[_] = if is_clear { &answers.found } else { &[] };
+    for OfPlace { place, .. } in asked {
         let region = args.filter.at.stack_region.clone();
         let request =
             RetainRequest { place: place.clone(), stack: stack.to_owned(), region, resources: resources.clone(), dry_run: true };

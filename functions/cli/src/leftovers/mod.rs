@@ -24,7 +24,7 @@ use ebb_model::{Millis, StackRef, text};
 use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
-use self::table::Purpose;
+use self::table::TablePurpose;
 use crate::accounts::{self, Answers, OfPlace};
 use crate::app::{App, INSTALLER};
 use crate::args::{Global, OneStack, StackFlags, several_accounts};
@@ -140,7 +140,7 @@ pub(crate) async fn leftovers(args: &LeftoversArgs, global: &Global, screen: &Sc
 }
 
 fn entries(answers: &Answers<Leftovers>) -> impl Iterator<Item = &Leftover> {
-    answers.found.iter().flat_map(|of| &of.answer.leftovers)
+    answers.found.iter().flat_map(|found| &found.answer.leftovers)
 }
 
 async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates: Dates, app: &App) -> Result<Answers<Leftovers>> {
@@ -183,29 +183,32 @@ async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, sc
     let pattern = stack.as_deref().unwrap_or("*");
     let is_one_stack = !pattern.contains(['*', '?']);
     // The stacks of several accounts are no preview.
-    if !is_one_stack && answers.found.iter().filter(|of| !of.answer.ways_back.is_empty()).count() > 1 {
-        answers.found.iter_mut().for_each(|of| of.answer.ways_back.clear());
+    if !is_one_stack && answers.found.iter().filter(|found| !found.answer.ways_back.is_empty()).count() > 1 {
+        answers.found.iter_mut().for_each(|found| found.answer.ways_back.clear());
     }
-    for of in &answers.found {
+    for found in &answers.found {
         // The facts of a restore are only for its script and for the screens.
-        let mut json = json!(Leftovers { ways_back: Vec::new(), ..of.answer.clone() });
+        let mut json = json!(Leftovers { ways_back: Vec::new(), ..found.answer.clone() });
         let ebb = Ebb { home: app.installation.account.clone(), ..advice::ebb(&app.global) };
-        set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(of, pattern, &ebb)));
-        of.account.iter().for_each(|account| json["account"] = account.as_str().into());
+        set(&mut json, "nextCommands", problems::commands_of(&ways_back::in_words(found, pattern, &ebb)));
+        found.account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
-    let code = show(&answers, stack.as_ref(), Purpose::List, screen);
+    let code = show(&answers, stack.as_ref(), TablePurpose::List, screen);
     if !screen.is_json && entries(&answers).any(|left| matches!(left.next, Some(Next::Scheduled { is_earliest: true, .. }))) {
         let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
         screen.text("", screen.paint(Tone::Soft, hint));
     }
-    let has_none = answers.found.iter().all(|of| {
-        of.answer.leftovers.is_empty()
-            && of.answer.hidden == 0
-            && of.answer.ways_back.is_empty()
-            && of.answer.saved_data.is_empty()
+    let has_none = answers.found.iter().all(|found| {
+        found.answer.leftovers.is_empty()
+            && found.answer.hidden == 0
+            && found.answer.ways_back.is_empty()
+            && found.answer.saved_data.is_empty()
     });
-    if let Some(word) = stack.as_ref().filter(|_| has_none && code == 0 && !screen.is_json)
+    if has_none
+        && code == 0
+        && !screen.is_json
+        && let Some(word) = stack.as_ref()
         && let Some(names) = similar_stacks(word, filter, app).await
     {
         screen.text("", format!("Did you mean {names}?"));
@@ -213,33 +216,37 @@ async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, sc
     if entries(&answers).any(|left| left.next.is_none()) {
         screen.warn(format!("the installed Ebb does not say when its schedules delete leftovers: update it with {INSTALLER}"));
     }
-    for note in answers.found.iter().flat_map(|of| &of.answer.notes) {
+    for note in answers.found.iter().flat_map(|found| &found.answer.notes) {
         screen.warn(advice::with_flags(note));
     }
-    for of in answers.found.iter().filter(|_| !screen.is_json) {
+    for found in for_people(&answers, screen) {
         let ebb = advice::brief(&app.global, &app.installation.account, None);
         if is_one_stack {
-            ways_back::print_keys(of, &ebb, screen);
+            ways_back::print_keys(found, &ebb, screen);
         }
-        problems::print_from_top(&ways_back::in_words(of, pattern, &ebb), screen);
-        saved::show(&of.answer.saved_data, of.account.as_deref(), screen);
+        problems::print_from_top(&ways_back::in_words(found, pattern, &ebb), screen);
+        saved::show(&found.answer.saved_data, found.account.as_deref(), screen);
     }
-    let deletable = answers.found.iter().filter(|of| !ways_back::needs_no_delete(&of.answer, is_one_stack)).find_map(|of| {
-        // A stack that calls gets a command of its own below.
-        let calling =
-            BTreeSet::from_iter(of.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack));
-        let mut others = of.answer.leftovers.iter().filter(|left| !calling.contains(&left.stack));
-        let left = others.find(|left| left.entry.never().is_none() && left.refusal.is_none())?;
-        Some((&left.stack, of))
-    });
-    if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {
-        let request = of.place.request_for(&stack.stack, &stack.region);
-        let is_whole = filter.at.stack_region.is_none() && of.answer.hidden + of.answer.more == 0;
+    let deletable =
+        answers.found.iter().filter(|found| !ways_back::needs_no_delete(&found.answer, is_one_stack)).find_map(|found| {
+            // A stack that calls gets a command of its own below.
+            let calling = BTreeSet::from_iter(
+                found.answer.leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| &left.stack),
+            );
+            let mut others = found.answer.leftovers.iter().filter(|left| !calling.contains(&left.stack));
+            let left = others.find(|left| left.entry.never().is_none() && left.refusal.is_none())?;
+            Some((&left.stack, found))
+        });
+    if !screen.is_json
+        && let Some((stack, found)) = deletable
+    {
+        let request = found.place.request_for(&stack.stack, &stack.region);
+        let is_whole = filter.at.stack_region.is_none() && found.answer.hidden + found.answer.more == 0;
         let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
         let command = ebb.write_at(Verb::DeleteLeftovers.with_name(&stack.stack), &request);
-        let is_name_taken = is_one_stack && of.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
+        let is_name_taken = is_one_stack && found.answer.ways_back.iter().any(|ways| ways.without_data.is_some());
         let limit = if is_name_taken { " (that does not free every name)" } else { "" };
         screen.command(&format!("To see what can be deleted of one stack, and to delete it{limit}"), &command);
     }
@@ -269,10 +276,15 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
     stacks
 }
 
+/// Returns the answers that the screen shows in words. With `--json`, there are none.
+fn for_people<'a>(answers: &'a Answers<Leftovers>, screen: &Screen) -> &'a [OfPlace<Leftovers>] {
+    if screen.is_json { &[] } else { &answers.found }
+}
+
 /// The exit code is 1 if an entry, a list or an account is missing, because the answer is then not complete.
-fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose, screen: &Screen) -> ExitCode {
+fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: TablePurpose, screen: &Screen) -> ExitCode {
     let mut rows = Vec::new();
-    for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
+    for OfPlace { account, answer, .. } in for_people(answers, screen) {
         for (_, leftovers) in by_stack(answer) {
             rows.extend(table::LeftoverRow::for_stack(leftovers, account.as_deref()));
         }
@@ -280,7 +292,7 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
     if !rows.is_empty() {
         table::show(&rows, purpose, screen);
     }
-    let hidden: usize = answers.found.iter().map(|of| of.answer.hidden).sum();
+    let hidden: usize = answers.found.iter().map(|found| found.answer.hidden).sum();
     if hidden > 0 {
         if !rows.is_empty() {
             screen.line("");
@@ -288,13 +300,13 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
         let more = if entries(answers).next().is_some() { "more leftover" } else { "leftover" };
         screen.text("", format!("Not shown because of --older-than or --kind: {}.", count(hidden, more)));
     } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
-        let of = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
+        let for_pattern = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
-            _ if answers.found.iter().any(|of| !of.answer.ways_back.is_empty()) => "What a stack records is no leftover",
+            _ if answers.found.iter().any(|found| !found.answer.ways_back.is_empty()) => "What a stack records is no leftover",
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
             None => "Retained resources, final snapshots, keys and log groups appear here after a teardown",
         };
-        screen.text("", format!("Nothing is listed{of}. {what}."));
+        screen.text("", format!("Nothing is listed{for_pattern}. {what}."));
     }
     tell_what_is_missing(answers, screen);
     answers.tell_refusals(screen).max((!is_complete(answers)).into())
@@ -305,21 +317,21 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: Purpose
 pub(crate) fn print_list(answer: Leftovers, screen: &Screen) {
     let found = vec![OfPlace { account: None, place: Place::default(), answer }];
     let answers = Answers { found, refused: Vec::new() };
-    show(&answers, None, Purpose::List, screen);
+    show(&answers, None, TablePurpose::List, screen);
     calls::print_calls(&answers, &advice::brief(&crate::testing::global(), crate::testing::ACCOUNT, None), screen);
 }
 
 /// Whether the accounts that have answered have left nothing out.
 fn is_complete(answers: &Answers<Leftovers>) -> bool {
-    answers.found.iter().all(|of| of.answer.more == 0 && of.answer.errors.is_empty())
+    answers.found.iter().all(|found| found.answer.more == 0 && found.answer.errors.is_empty())
 }
 
 fn tell_what_is_missing(answers: &Answers<Leftovers>, screen: &Screen) {
-    let more: usize = answers.found.iter().map(|of| of.answer.more).sum();
+    let more: usize = answers.found.iter().map(|found| found.answer.more).sum();
     if more > 0 {
         screen.warn(format!("{} missing here: name a stack to see its own", count(more, "older leftover")));
     }
-    for error in answers.found.iter().flat_map(|of| &of.answer.errors) {
+    for error in answers.found.iter().flat_map(|found| &found.answer.errors) {
         screen.warn(text::display(&format!("some leftovers may be missing here: {error}")));
     }
 }

@@ -27,11 +27,11 @@ struct Line<'a> {
 pub(super) fn show(rows: &[LeftoverRow<'_>], screen: &Screen) {
     let stacks: Vec<&[LeftoverRow<'_>]> = rows.chunk_by(LeftoverRow::has_same_stack).collect();
     let mut lines = Vec::new();
-    for of_stack in &stacks {
-        lines.push(by_fate(of_stack));
+    for stack_rows in &stacks {
+        lines.push(by_fate(stack_rows));
     }
     // Stacks with data come first.
-    lines.sort_by_key(|of_stack| of_stack[0].rows[0].left.entry.sort());
+    lines.sort_by_key(|stack_rows| stack_rows[0].rows[0].left.entry.sort());
     let lines: Vec<Line<'_>> = lines.into_iter().flatten().collect();
 
     let head = dates::head(rows);
@@ -49,9 +49,9 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], screen: &Screen) {
     screen.text("", screen.paint(Tone::Soft, "Name one stack to see each entry and its restore, or a pattern for a preview."));
 }
 
-fn by_fate<'a>(of_stack: &'a [LeftoverRow<'a>]) -> Vec<Line<'a>> {
+fn by_fate<'a>(stack_rows: &'a [LeftoverRow<'a>]) -> Vec<Line<'a>> {
     let mut lines: Vec<Line<'a>> = Vec::new();
-    for row in of_stack {
+    for row in stack_rows {
         let fate = dates::outlook(row.left);
         match lines.iter_mut().find(|line| line.fate.what == fate.what) {
             Some(line) => line.rows.push(row),

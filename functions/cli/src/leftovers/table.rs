@@ -49,15 +49,15 @@ impl<'a> LeftoverRow<'a> {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(super) enum TablePurpose {
     List,
     /// Its entries have no forecast.
     Dismissal,
 }
 
-pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: Purpose, screen: &Screen) {
+pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: TablePurpose, screen: &Screen) {
     // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
-    let with_details = screen.is_verbose || purpose == Purpose::Dismissal;
+    let with_details = screen.is_verbose || purpose == TablePurpose::Dismissal;
     let (keys, rows): (Vec<LeftoverRow<'_>>, Vec<LeftoverRow<'_>>) =
         rows.iter().cloned().partition(|row| !with_details && row.left.entry.kind == Kind::PendingDeletion);
     if !with_details && rows.iter().any(|row| !row.has_same_stack(&rows[0])) {
@@ -67,14 +67,14 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: Purpose, screen: &Screen) 
     } else if !rows.is_empty() {
         each_entry(&rows, purpose, with_details, screen);
     }
-    if let Some(note) = dates::note(&rows).filter(|_| !with_details) {
+    if !with_details && let Some(note) = dates::note(&rows) {
         screen.text("", screen.paint(Tone::Soft, note));
     }
     if !keys.is_empty() {
         screen.text("", format!("AWS is deleting {}.", count(keys.len(), "key")));
     }
-    for of_stack in rows.chunk_by(LeftoverRow::has_same_stack) {
-        if let Some(why) = &of_stack[0].left.refusal {
+    for stack_rows in rows.chunk_by(LeftoverRow::has_same_stack) {
+        if let Some(why) = &stack_rows[0].left.refusal {
             screen.text("", screen.paint(Tone::Note, said(why)));
         }
     }
@@ -86,11 +86,11 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: Purpose, screen: &Screen) 
     }
 }
 
-fn each_entry(rows: &[LeftoverRow<'_>], purpose: Purpose, with_details: bool, screen: &Screen) {
+fn each_entry(rows: &[LeftoverRow<'_>], purpose: TablePurpose, with_details: bool, screen: &Screen) {
     let head = match purpose {
-        Purpose::Dismissal => "ONCE DISMISSED",
-        Purpose::List if with_details => "WHAT HAPPENS NEXT",
-        Purpose::List => dates::head(rows),
+        TablePurpose::Dismissal => "ONCE DISMISSED",
+        TablePurpose::List if with_details => "WHAT HAPPENS NEXT",
+        TablePurpose::List => dates::head(rows),
     };
     let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
     Table::new(rows)
@@ -148,11 +148,11 @@ fn kind(entry: &Entry) -> &str {
     }
 }
 
-fn status(left: &Leftover, purpose: Purpose, screen: &Screen) -> Status {
-    if purpose == Purpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
+fn status(left: &Leftover, purpose: TablePurpose, screen: &Screen) -> Status {
+    if purpose == TablePurpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
         return Status::new("stays in AWS");
     }
-    let outlook = if screen.is_verbose || purpose == Purpose::Dismissal {
+    let outlook = if screen.is_verbose || purpose == TablePurpose::Dismissal {
         leftover_outlook(left, &clock::when)
     } else {
         dates::outlook(left)
@@ -209,13 +209,13 @@ mod tests {
             left(1, "retained", "AWS::DynamoDB::Table", "Orders", &next),
         ];
         crate::clock::FROZEN.set(NOW);
-        let several = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
+        let several = Screen::record(80, |screen| show(&rows_of(&all), TablePurpose::List, screen));
         let expected = "4 leftovers of 2 stacks (region us-east-1, owner ana@example.com)\n\
                         STACK                         LEFTOVERS                   DELETE STARTS\n\
                         Preview-PR-1203-new-checkout  table Orders, 2 log groups  today\n\
                         Preview-PR-1202-fix-login     1 log group                 today\n";
         assert!(several.starts_with(expected), "{several}");
-        let one = Screen::record(80, |screen| show(&rows_of(&all[1..]), Purpose::List, screen));
+        let one = Screen::record(80, |screen| show(&rows_of(&all[1..]), TablePurpose::List, screen));
         assert!(["\nOrders ", "\nAudit ", "\nOutbox "].map(|row| one.find(row).unwrap()).is_sorted(), "{one}");
     }
 
@@ -234,8 +234,8 @@ mod tests {
             left(1, "logGroup", "AWS::Logs::LogGroup", "Custom::S3AutoDeleteObjectsCustomResourceProvider/Handler", &at(248)),
         ];
         let rows = rows_of(&all);
-        insta::assert_snapshot!(on_terminals(|screen| show(&rows, Purpose::List, screen)));
-        let dismissal = Screen::record(120, |screen| show(&rows, Purpose::Dismissal, screen));
+        insta::assert_snapshot!(on_terminals(|screen| show(&rows, TablePurpose::List, screen)));
+        let dismissal = Screen::record(120, |screen| show(&rows, TablePurpose::Dismissal, screen));
         assert_eq!(["stays in AWS", "AWS deletes it", "starts"].map(|words| dismissal.matches(words).count()), [6, 1, 0]);
         for LeftoverRow { left, name, .. } in &rows {
             assert!(left.has_name(name) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
@@ -247,7 +247,7 @@ mod tests {
         let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
         let mut all = [0, 1].map(|_| left(0, "retained", "AWS::KMS::Key", "Storage/Encryption/Key", &stays));
         all[1].entry.physical_id += "-second";
-        let shown = Screen::record(80, |screen| show(&rows_of(&all), Purpose::List, screen));
+        let shown = Screen::record(80, |screen| show(&rows_of(&all), TablePurpose::List, screen));
         assert!(shown.contains(&all[1].entry.physical_id), "{shown}");
     }
 }

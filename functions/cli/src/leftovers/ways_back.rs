@@ -20,8 +20,8 @@ use crate::screen::{Screen, Tone};
 const SHORTEST_WAIT: Millis = 7 * DAY;
 
 /// `pattern` can also be the name of one stack.
-pub(super) fn in_words(of: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
-    all_ways_back_in_words(&of.answer.ways_back, pattern, ebb, &of.place.request())
+pub(super) fn in_words(found: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
+    all_ways_back_in_words(&found.answer.ways_back, pattern, ebb, &found.place.request())
 }
 
 /// Whether a way back has a command that deletes leftovers, or the person is in the middle of one.
@@ -31,9 +31,10 @@ pub(super) fn needs_no_delete(answer: &Leftovers, is_one_stack: bool) -> bool {
 }
 
 /// Without `--verbose`, only the newest key of each logical ID.
-pub(super) fn print_keys(of: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
-    let account = of.place.target.as_ref().map_or(ebb.home.as_str(), |target| account_of_role(&target.role_arn));
-    let mut keys: Vec<&Leftover> = of.answer.leftovers.iter().filter(|left| left.entry.kind == Kind::PendingDeletion).collect();
+pub(super) fn print_keys(found: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
+    let account = found.place.target.as_ref().map_or(ebb.home.as_str(), |target| account_of_role(&target.role_arn));
+    let mut keys: Vec<&Leftover> =
+        found.answer.leftovers.iter().filter(|left| left.entry.kind == Kind::PendingDeletion).collect();
     let all = keys.len();
     keys.sort_by_key(|left| (&left.stack, &left.entry.id, Reverse(left.entry.left_at)));
     keys.dedup_by(|older, newer| !screen.is_verbose && older.stack == newer.stack && older.entry.id == newer.entry.id);

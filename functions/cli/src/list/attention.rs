@@ -67,7 +67,8 @@ fn problems_of(StackRow { stack, account, place }: &StackRow<'_>, places: Places
 }
 
 fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<String> {
-    match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
+    let last = if statement.is_of_last_teardown { stack.last_teardown.as_ref() } else { None };
+    match last.map(|last| &last.output) {
         // Without the time of the teardown, stacks with the same cause have the same words.
         Some(last) if !last.left.is_empty() || last.result.is_refusal() => {
             if screen.is_verbose {

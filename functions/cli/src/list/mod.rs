@@ -49,29 +49,29 @@ pub(crate) async fn list(args: &ListArgs, app: &App, screen: &Screen) -> Result<
     let ask = async |place: Place| app.ask::<Stacks>(&Question::Stacks { place, dates_for: dates_for.cloned() }).await;
     let mut answers = accounts::ask(&args.place, app, ask).await?;
     drop(busy);
-    let has_stacks = answers.found.iter().any(|of| !of.answer.stacks.is_empty());
-    let all = answers.found.iter().flat_map(|of| &of.answer.stacks).map(|one| (&one.stack, &one.region));
+    let has_stacks = answers.found.iter().any(|found| !found.answer.stacks.is_empty());
+    let all = answers.found.iter().flat_map(|found| &found.answer.stacks).map(|one| (&one.stack, &one.region));
     let ebb = advice::brief(&app.global, &app.installation.account, advice::in_one_region(all));
     let is_meant = |stack: &str, owner: Option<&str>, region: &str| {
         (searches.is_empty() || searches.iter().any(|search| search.finds(stack, owner)))
             && args.stack_region.as_ref().is_none_or(|wanted| wanted == region)
     };
-    for of in &mut answers.found {
-        of.answer.stacks.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
-        of.answer.stuck.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
-        of.answer.other_locks.retain(|one| is_meant(&one.stack, None, &one.region));
-        let Stacks { stacks, saved_data, .. } = &mut of.answer;
+    for found in &mut answers.found {
+        found.answer.stacks.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
+        found.answer.stuck.retain(|one| is_meant(&one.stack, one.owner.as_deref(), &one.region));
+        found.answer.other_locks.retain(|one| is_meant(&one.stack, None, &one.region));
+        let Stacks { stacks, saved_data, .. } = &mut found.answer;
         saved_data.retain(|saved| {
             stacks.iter().any(|one| root_of(&one.stack) == saved.stack.stack && one.region == saved.stack.region)
         });
     }
     let rows = rows(&answers);
     if screen.is_json {
-        answers.found.iter().for_each(|of| print_json(of, app, screen));
+        answers.found.iter().for_each(|found| print_json(found, app, screen));
     } else if !rows.is_empty() {
         table::show(&rows, screen);
-        for of in &answers.found {
-            saved::show(&of.answer.saved_data, of.account.as_deref(), screen);
+        for found in &answers.found {
+            saved::show(&found.answer.saved_data, found.account.as_deref(), screen);
         }
         attention::show(&rows, &ebb, screen);
     } else if !answers.found.is_empty() {
@@ -83,8 +83,10 @@ pub(crate) async fn list(args: &ListArgs, app: &App, screen: &Screen) -> Result<
     }
     let unmatched = args.patterns.iter().zip(&searches).filter(|(_, search)| !rows.iter().any(|row| finds(search, row.stack)));
     // Without any row, the line above has said it.
-    let unmatched = unmatched.filter(|_| screen.is_json || !rows.is_empty());
-    let mut warnings: Vec<String> = unmatched.map(|(word, _)| format!("no stack matches {}", text::escaped(word))).collect();
+    let mut warnings: Vec<String> = Vec::new();
+    if screen.is_json || !rows.is_empty() {
+        warnings.extend(unmatched.map(|(word, _)| format!("no stack matches {}", text::escaped(word))));
+    }
     // A schedule's problem is also that of its stacks.
     let is_told = |note: &String| {
         let has_it = |row: &StackRow<'_>| matches!(&row.stack.next, Some(Next::Stays { why, is_problem: true }) if why == note);
@@ -102,8 +104,8 @@ fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
     // The leftovers of a stack can be in another region than its state.
     let ebb = advice::brief(&app.global, &app.installation.account, None);
     let mut all = Vec::new();
-    for of in &answers.found {
-        all.extend(of.answer.stuck.iter().map(|left| (left.clone(), calls::in_place(left, &of.place, &ebb))));
+    for found in &answers.found {
+        all.extend(found.answer.stuck.iter().map(|left| (left.clone(), calls::in_place(left, &found.place, &ebb))));
     }
     calls::show(all, screen);
 }
@@ -133,7 +135,7 @@ fn notes(answers: &Answers<Stacks>, rows: &[StackRow<'_>], app: &App) -> Vec<Str
     if rows.iter().any(|row| row.stack.next.is_none()) {
         notes.push(format!("the installed Ebb does not say what its schedules delete: update it with {INSTALLER}"));
     }
-    for note in answers.found.iter().flat_map(|of| &of.answer.notes).map(|note| text::display(note)) {
+    for note in answers.found.iter().flat_map(|found| &found.answer.notes).map(|note| text::display(note)) {
         if !notes.contains(&note) {
             notes.push(note);
         }
@@ -142,11 +144,11 @@ fn notes(answers: &Answers<Stacks>, rows: &[StackRow<'_>], app: &App) -> Vec<Str
 }
 
 /// One line for each place.
-fn print_json(of: &OfPlace<Stacks>, app: &App, screen: &Screen) {
-    let mut all = json!(of.answer);
-    for (n, stack) in of.answer.stacks.iter().enumerate() {
+fn print_json(found: &OfPlace<Stacks>, app: &App, screen: &Screen) {
+    let mut all = json!(found.answer);
+    for (n, stack) in found.answer.stacks.iter().enumerate() {
         all["stacks"][n]["needsAttention"] = needs_attention(stack).into();
-        all["stacks"][n]["nextCommands"] = json!(attention::commands(stack, &of.place, &advice::ebb(&app.global)));
+        all["stacks"][n]["nextCommands"] = json!(attention::commands(stack, &found.place, &advice::ebb(&app.global)));
     }
     screen.json(&all);
 }

@@ -83,7 +83,10 @@ pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
 
 pub(super) fn print_overridden(plans: &[StackPlan], detail: Detail, screen: &Screen) {
     print_by_kind(&effects(plans, Part::Overridden), detail, screen);
-    for plan in plans.iter().filter(|_| matches!(detail, Detail::OneStack | Detail::All)) {
+    if !matches!(detail, Detail::OneStack | Detail::All) {
+        return;
+    }
+    for plan in plans {
         for warning in plan.view.warnings.iter().filter(|warning| plan.is_about_confirmation(warning)) {
             screen.warn(warning);
         }

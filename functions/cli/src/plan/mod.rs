@@ -23,10 +23,10 @@ use crate::screen::{Screen, Tone};
 use crate::{problems, table};
 
 pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
-    let of = if plan.is_of_leftovers { "the leftovers of " } else { "" };
+    let part = if plan.is_of_leftovers { "the leftovers of " } else { "" };
     let plans = std::slice::from_ref(plan);
     let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
-    screen.title(&format!("Plan for {of}{}", plan.label), &place(plans));
+    screen.title(&format!("Plan for {part}{}", plan.label), &place(plans));
     types::print(plan, screen);
     effects::print_others(plans, detail, screen);
     problems::print_groups(&plan.view.problems, screen);
@@ -140,7 +140,9 @@ fn print_ending(plans: &[StackPlan], detail: Detail, seconds: Option<u64>, scree
     let is_exact = plans.iter().all(|plan| plan.deletes().is_some());
     let mut totals =
         if is_exact { format!("{deletes} to delete, {retains} to retain") } else { format!("Up to {deletes} to delete") };
-    if let Some(seconds) = seconds.filter(|_| deletes > 0) {
+    if deletes > 0
+        && let Some(seconds) = seconds
+    {
         let about = if seconds < 10 { "" } else { "about " };
         totals += &format!(", {about}{}", roughly(seconds * 1000));
     }

@@ -26,9 +26,9 @@ pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -
         let times = Vec::from_iter(schedule.times().iter().flat_map(words));
         advice::command(&app.global, command.settings(times).flags([Flag::Replace]))
     };
-    let command = match flags(name, input).filter(|_| schedule.starts == Starts::Sweep) {
-        Some(flags) => add(Verb::AddSchedule.with_name(name).settings(flags)),
-        None => {
+    let command = match flags(name, input) {
+        Some(flags) if schedule.starts == Starts::Sweep => add(Verb::AddSchedule.with_name(name).settings(flags)),
+        _ => {
             let file = format!("ebb-schedule-{name}.json");
             let write = format!(r"printf '%s\n' {} > {}", quoted_whole(&ascii_json(input)), quoted_whole(&file));
             format!("{write} && {}", add(Verb::AddSchedule.with_name(name).flags([Flag::Input(&file)])))
@@ -91,14 +91,14 @@ pub(super) fn is_flag(flag: &str) -> bool {
 
 fn words(setting: &Setting) -> Vec<String> {
     let Some(flag) = setting.flag() else {
-        return setting.values.iter().filter(|_| setting.is_pattern()).map(plain).collect();
+        return if setting.is_pattern() { setting.values.iter().map(plain).collect() } else { Vec::new() };
     };
-    let of = |value: &Value| match plain(value) {
+    let words_for = |value: &Value| match plain(value) {
         _ if *value == true => vec![flag.clone()],
         value if value.starts_with('-') => vec![format!("{flag}={value}")],
         value => vec![flag.clone(), value],
     };
-    setting.values.iter().flat_map(of).collect()
+    setting.values.iter().flat_map(words_for).collect()
 }
 
 /// JSON that is safe in a terminal, and still has every character.

@@ -21,7 +21,7 @@ pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) ->
     let name = screen.paint(Tone::Strong, shown(listed, app));
     screen.text("", format!("The schedule {name} starts a {starts}. Next start: {}.", next_start(listed)));
     // The words need no external ID, but the check of the request wants a valid one.
-    let sweep = SweepRequest::parse(&input.replace(HIDDEN_ID, "hidden")).ok().filter(|_| starts == Starts::Sweep);
+    let sweep = if starts == Starts::Sweep { SweepRequest::parse(&input.replace(HIDDEN_ID, "hidden")).ok() } else { None };
     if let Some(sweep) = &sweep
         && let Ok(locations) = sweep.locations("cdkd")
     {

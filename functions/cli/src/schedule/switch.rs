@@ -88,7 +88,8 @@ pub(super) fn definition(stored: &GetScheduleOutput, starts: Starts) -> Definiti
 async fn update(stored: GetScheduleOutput, state: ScheduleState, next_start: Option<Millis>, app: &App) -> Result<()> {
     // A rate counts from its start date, and would start at once without one. A date that is over says nothing any more.
     let is_rate = stored.schedule_expression().is_some_and(|expression| expression.starts_with("rate("));
-    let next_start = next_start.filter(|_| is_rate).and_then(|at| i64::try_from(at / 1000).ok()).map(DateTime::from_secs);
+    let next_start =
+        if is_rate { next_start.and_then(|at| i64::try_from(at / 1000).ok()).map(DateTime::from_secs) } else { None };
     let start_date = stored.start_date.filter(|at| millis(at) > Some(clock::now())).or(next_start);
     let call = aws_sdk_scheduler::Client::new(&app.config)
         .update_schedule()

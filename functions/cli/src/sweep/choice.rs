@@ -100,7 +100,7 @@ impl Choice {
     /// The file of `--input`, if no other flag says anything.
     pub(crate) fn only_file(&self) -> Option<&Path> {
         let is_alone = self.fields() == json!({}) && self.select() == Ok(json!({})) && self.notice_hours.is_none();
-        self.input.as_deref().filter(|_| is_alone)
+        if is_alone { self.input.as_deref() } else { None }
     }
 
     fn fields(&self) -> Value {
@@ -108,7 +108,9 @@ impl Choice {
         let accounts = self.place.accounts();
         set(&mut request, "accountIds", &accounts);
         set(&mut request, "roleName", &self.place.role_name);
-        set(&mut request, "externalId", self.place.external_id().filter(|_| !accounts.is_empty()));
+        if !accounts.is_empty() {
+            set(&mut request, "externalId", self.place.external_id());
+        }
         set(&mut request, RequestOption::TotalLimit.field(), self.total_limit);
 
         request

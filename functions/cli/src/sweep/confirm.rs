@@ -12,9 +12,12 @@ use crate::error::{Error, Result};
 pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
     let is_cut =
         ["stacks", "excluded", "deletedData", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
-    let of_sweep =
-        output.sweep_id.clone().filter(|_| output.result == RunResult::Partial || output.more.contains_key("deletedData"));
-    let Some(sweep_id) = output.plan.clone().or(of_sweep).filter(|_| is_cut) else { return Ok(()) };
+    if !is_cut {
+        return Ok(());
+    }
+    let needs_report = output.result == RunResult::Partial || output.more.contains_key("deletedData");
+    let own_id = if needs_report { output.sweep_id.clone() } else { None };
+    let Some(sweep_id) = output.plan.clone().or(own_id) else { return Ok(()) };
     let PlannedStacks { mut stacks, mut excluded, warning_groups } =
         app.ask(&Question::SweepPlan { input: request.to_string(), sweep_id }).await?;
     add_vital(output, warning_groups);

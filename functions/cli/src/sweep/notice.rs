@@ -19,13 +19,13 @@ const MAX_NAMES: usize = 5;
 /// The wait in one line. `stacks` is empty until the sweep has chosen.
 pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
     let names = Vec::from_iter(stacks.iter().filter(|one| one.spared.is_none()).map(|one| text::display(&one.stack)));
-    let of = if names.is_empty() { String::new() } else { format!(", for {}", text::first(&names, MAX_NAMES, ", ")) };
-    format!("Waiting until the notice ends {}{of}", clock::when(until))
+    let for_stacks = if names.is_empty() { String::new() } else { format!(", for {}", text::first(&names, MAX_NAMES, ", ")) };
+    format!("Waiting until the notice ends {}{for_stacks}", clock::when(until))
 }
 
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
-    let of = ebb_engine::sweep::leftovers::words_before_count(&show::options(&execution.request));
-    let heading = format!("It announces {of}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
+    let part = ebb_engine::sweep::leftovers::words_before_count(&show::options(&execution.request));
+    let heading = format!("It announces {part}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
     let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {
         (Some(words), _) => Status::new(text::display(words)),
         (None, Some(at)) => Status::new(screen.paint(Tone::Note, format!("another sweep deletes it {}", clock::when(at)))),

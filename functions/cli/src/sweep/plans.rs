@@ -70,7 +70,7 @@ async fn plan_from_record(stack: &StackReport, question: Option<Question>, app: 
 
 /// `None` if no dry run has made a plan for the stack.
 fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Option<Question> {
-    let run_id = stack.run_id.clone().filter(|_| stack.plan.guarded.is_some())?;
+    let (Some(run_id), Some(_)) = (stack.run_id.clone(), stack.plan.guarded) else { return None };
     let n = stack.location.unwrap_or(0);
     let location = locations.get(n)?;
     let entry = &request["accounts"][n];

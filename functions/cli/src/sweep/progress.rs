@@ -114,7 +114,10 @@ impl<'a> SweepDisplay<'a> {
 
     /// The last teardowns end together with the sweep. A log that has a line for the others gets theirs, too.
     pub(super) async fn finish(&mut self) {
-        if let Some(started) = self.started.clone().filter(|_| !self.screen.is_live() && !self.ended.is_empty()) {
+        if !self.screen.is_live()
+            && !self.ended.is_empty()
+            && let Some(started) = self.started.clone()
+        {
             let mut teardowns = self.teardowns(&started.sweep_id).await;
             teardowns.retain(|one| one.status != ExecutionStatus::Running);
             self.show_ends(&teardowns).await;
@@ -198,7 +201,8 @@ impl<'a> SweepDisplay<'a> {
     }
 
     async fn show_waits(&mut self, running: &[Teardown]) {
-        let teardowns = running.iter().filter(|_| !self.is_plan()).map(|one| (one.arn.as_str(), one.stack.as_str()));
+        let deleting = if self.is_plan() { &[] } else { running };
+        let teardowns = deleting.iter().map(|one| (one.arn.as_str(), one.stack.as_str()));
         let teardowns: Vec<_> = teardowns.collect();
         for wait in self.waits.news(&teardowns, self.app).await {
             self.screen.text("", sentence(&wait));

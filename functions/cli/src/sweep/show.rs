@@ -159,7 +159,7 @@ fn table(view: &ResultView, screen: &Screen) {
         .column(ColumnKind::Fact, "ACCOUNT", |line| Some(line.stack.account.clone()))
         .column(ColumnKind::Owner, "OWNER", |line| line.stack.owner.clone())
         .column(ColumnKind::Extra, "DEPLOYED", |line| {
-            line.stack.last_push_at.or(line.stack.deployed_at).filter(|_| view.is_plan).map(clock::ago)
+            if view.is_plan { line.stack.last_push_at.or(line.stack.deployed_at).map(clock::ago) } else { None }
         })
         .column(ColumnKind::Extra, "RESOURCES", |line| Some(line.stack.plan.forecast.resources.to_string()))
         .print(&count(view.stacks.len(), "stack"), head, |line| status(line, view.is_plan, screen), screen);

@@ -45,7 +45,9 @@ impl Waits {
             let (hindrance, progress) =
                 tokio::join!(waits::what_teardown_waits_for(execution, app), app.ask::<Option<RunProgress>>(&question));
             // All teardowns wait for a pause with the same words.
-            news.extend(hindrance.clone().filter(|_| self.teardowns.values().all(|known| known.hindrance != hindrance)));
+            if self.teardowns.values().all(|known| known.hindrance != hindrance) {
+                news.extend(hindrance.clone());
+            }
             let Some(known) = self.teardowns.get_mut(execution) else { continue };
             let resources = progress.ok().flatten().unwrap_or_default().resources;
             let in_stack = |wait: String| format!("{stack}: {wait}");
@@ -73,7 +75,7 @@ impl Waits {
     /// One wait of each teardown, and at `most` so many.
     pub(super) fn current(&self, most: usize) -> Vec<String> {
         let mut all: Vec<String> =
-            self.teardowns.values().filter_map(|of| of.hindrance.clone().or_else(|| of.resource.clone())).collect();
+            self.teardowns.values().filter_map(|known| known.hindrance.clone().or_else(|| known.resource.clone())).collect();
         all.dedup();
         all.truncate(most);
         all

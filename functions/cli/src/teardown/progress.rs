@@ -99,7 +99,9 @@ impl<'a> TeardownDisplay<'a> {
         let may_wait = self.wait.is_some() || self.lock_until.is_some() && matches!(progress, Ok(None));
         if may_wait || clock::since(self.asked_at) > waits::ASK_EVERY {
             let wait = waits::what_teardown_waits_for(execution, app).await;
-            if let Some(new) = wait.as_ref().filter(|_| wait != self.wait) {
+            if wait != self.wait
+                && let Some(new) = wait.as_ref()
+            {
                 self.screen.text(&self.lead(), sentence(new));
             }
             (self.wait, self.asked_at) = (wait, clock::now());

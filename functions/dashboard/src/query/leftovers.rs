@@ -24,13 +24,17 @@ pub(super) struct Asked<'a> {
 pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -> Result<Leftovers> {
     let Asked { stack, region, filter, dates, is_for_restore } = asked;
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
-    let is_meant = |of: &StackRef| {
-        stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
+    let is_meant = |listed: &StackRef| {
+        stack.is_none_or(|stack| stack == listed.stack)
+            && region.is_none_or(|region| region == listed.region)
+            && stacks.has(&listed.stack)
     };
     let start = stack.map_or_else(|| filter.start_of_stacks().to_owned(), |stack| format!("{stack}/"));
     let began = deps.services.clock.now();
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
-    answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
+    answer
+        .errors
+        .extend(lists.iter().filter_map(|listed| listed.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
     answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
     filter.apply(&mut answer)?;

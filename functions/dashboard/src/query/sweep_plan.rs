@@ -47,16 +47,16 @@ pub(super) async fn open_location(location: &Location, deps: &OverviewDeps) -> R
 async fn read(sweep: &Sweep, n: usize, location: &Location, deps: &OverviewDeps) -> Result<PlannedStacks> {
     let place = open_location(location, deps).await?;
     let report = place.bucket.get(&sweep.report_key(n)).await?;
-    let of_report: Option<PlannedStacks> = report.and_then(|object| serde_json::from_slice(&object.body).ok());
+    let reported: Option<PlannedStacks> = report.and_then(|object| serde_json::from_slice(&object.body).ok());
     let key = SweepPlan::key(&place.prefix, &sweep.sweep_id, n);
     if let Some(object) = place.bucket.get(&key).await? {
         let SweepPlan { stacks, mut excluded, .. } = SweepPlan::parse(&key, Some(&object.body[..]))?;
         for stack in &mut excluded {
             stack.account = stack.problem.map(|_| place.account.clone());
         }
-        let warning_groups = of_report.map(|report| report.warning_groups).unwrap_or_default();
+        let warning_groups = reported.map(|report| report.warning_groups).unwrap_or_default();
         return Ok(PlannedStacks { stacks: stacks.into_iter().map(|stack| stack.report).collect(), excluded, warning_groups });
     }
     // Without its plan, the stacks of a dry run must not look confirmable.
-    Ok(of_report.filter(|report| report.stacks.iter().all(|stack| stack.plan.outlook.is_none())).unwrap_or_default())
+    Ok(reported.filter(|report| report.stacks.iter().all(|stack| stack.plan.outlook.is_none())).unwrap_or_default())
 }

@@ -12,11 +12,14 @@ async fn ask(fixture: &Fixture, question: Value) -> Value {
 
 #[test]
 fn only_the_query_function_answers_questions() {
-    let of = |part: &str| {
+    let answer_for = |part: &str| {
         let endpoint = format!("arn:aws:lambda:us-east-1:123456789012:function:my-query-{part}");
         installation(|name| (name == "EBB_ENDPOINT").then(|| endpoint.clone())).map(|found| found.account)
     };
-    assert_eq!([of("console"), of("operator"), of("query")], [None, None, Some("123456789012".to_owned())]);
+    assert_eq!(
+        [answer_for("console"), answer_for("operator"), answer_for("query")],
+        [None, None, Some("123456789012".to_owned())]
+    );
 }
 
 #[tokio::test(start_paused = true)]

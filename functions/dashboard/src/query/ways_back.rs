@@ -1,12 +1,12 @@
 //! The ways back of the stacks that `ebb leftovers` names.
 
-use ebb_model::request::run::StateLocation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_engine::leftovers::{Entry, List};
 use ebb_engine::restore::ways_back::WaysBack;
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
+use ebb_model::request::run::StateLocation;
 use ebb_model::{Result, Run, StackRef, Target, is_region, is_stack_name, root_of};
 use ebb_service::forecast::Forecaster;
 use ebb_service::overview::OverviewDeps;
@@ -27,19 +27,21 @@ pub(super) async fn stacks(
     site: &Site,
 ) -> Result<BTreeSet<StackRef>> {
     let objects = listed_under(&*site.bucket, &format!("{}/{start}", site.prefix)).await?;
-    let mut stacks: BTreeSet<StackRef> = lists.iter().map(|of| of.stack.clone()).collect();
+    let mut stacks: BTreeSet<StackRef> = lists.iter().map(|owner| owner.stack.clone()).collect();
     stacks.extend(RunFiles::among(&objects, &site.prefix).stacks().cloned());
     for object in &objects {
         if let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &object.key) {
             stacks.insert(stack);
         }
     }
-    stacks.retain(|of| is_meant(of) && root_of(&of.stack) == of.stack && is_stack_name(&of.stack) && is_region(&of.region));
-    if BTreeSet::from_iter(stacks.iter().map(|of| &of.stack)).len() > MOST_STACKS {
+    stacks.retain(|owner| {
+        is_meant(owner) && root_of(&owner.stack) == owner.stack && is_stack_name(&owner.stack) && is_region(&owner.region)
+    });
+    if BTreeSet::from_iter(stacks.iter().map(|owner| &owner.stack)).len() > MOST_STACKS {
         stacks.clear();
     }
     // Without its list, a stack would be deployed without its data.
-    stacks.retain(|stack| lists.iter().all(|of| of.list.is_ok() || of.stack.region != stack.region));
+    stacks.retain(|stack| lists.iter().all(|owner| owner.list.is_ok() || owner.stack.region != stack.region));
     Ok(stacks)
 }
 
@@ -56,17 +58,18 @@ pub(super) async fn for_stacks(
     let empty = List::default();
     let mut all = Vec::new();
     for stack in stacks {
-        let list = lists.iter().filter_map(StackList::if_read).find(|(of, _)| *of == stack).map_or(&empty, |(_, list)| list);
+        let list =
+            lists.iter().filter_map(StackList::if_read).find(|(owner, _)| *owner == stack).map_or(&empty, |(_, list)| list);
         let mut left = dismissed(stack, list, site, deps).await?;
-        left.extend(open.iter().filter(|(of, _)| of == stack).map(|(_, entry)| entry.clone()));
+        left.extend(open.iter().filter(|(owner, _)| owner == stack).map(|(_, entry)| entry.clone()));
         let location = StateLocation {
-account: site.account.clone(),
-bucket: site.bucket.name().to_owned(),
-bucket_region: String::new(),
-prefix: site.prefix.clone(),
-target: site.role.clone().map(|role_arn| Target { role_arn, external_id: None }),
-};
-let run = Run { timestamp: deps.services.clock.now(), ..location.dry_run(&stack.stack, &stack.region) };
+            account: site.account.clone(),
+            bucket: site.bucket.name().to_owned(),
+            bucket_region: String::new(),
+            prefix: site.prefix.clone(),
+            target: site.role.clone().map(|role_arn| Target { role_arn, external_id: None }),
+        };
+        let run = Run { timestamp: deps.services.clock.now(), ..location.dry_run(&stack.stack, &stack.region) };
         all.push(Box::pin(forecaster.ways_back(&*site.bucket, &run, list, &left, is_for_restore)).await?);
     }
     let regions: BTreeSet<String> = all.iter().filter(|ways| ways.has_advice()).map(|ways| ways.region.clone()).collect();

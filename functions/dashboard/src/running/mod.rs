@@ -55,10 +55,10 @@ fn or_nothing<T: Default>(read: Result<T>, errors: &mut Vec<String>) -> T {
 
 /// Why a teardown waits. The dashboard may assume no role, so it does not see the lock in another account.
 async fn waits(Teardown { run, progress, .. }: &Teardown, widget: &Widget<'_>, deps: &OverviewDeps) -> Vec<String> {
-    let of_run = if run.target.is_none() { wait(run, deps).await.ok().flatten() } else { None };
+    let run_wait = if run.target.is_none() { wait(run, deps).await.ok().flatten() } else { None };
     let when = |at| widget.when(at);
     let resources = progress.iter().flat_map(|progress| &progress.waiting).take(MAX_ACTIVE);
-    of_run
+    run_wait
         .iter()
         .map(|wait| wait.in_words(&when))
         .chain(resources.filter_map(|one| one.wait_in_words(&run.stack, &when)))

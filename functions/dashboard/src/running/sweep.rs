@@ -37,7 +37,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
                 }))
             }
             @if !knows_all { p.small { "It chooses " (choice_in_words(&sweep.options, &sweep.locations)) "." } }
-            @if let Some(arn) = ExecutionArn::parse(&sweep.execution).filter(|_| has_others) {
+            @if has_others && let Some(arn) = ExecutionArn::parse(&sweep.execution) {
                 p.small.soft {
                     "The dashboard cannot list, keep or save the stacks of another account or prefix. To see them: "
                     code { (Ebb::from_execution(&sweep.execution, None).write(Verb::Watch.with_name(arn.name))) }

@@ -5,8 +5,7 @@
 //!
 //! The function has left the state by then, so the role alone tells: Lambda may assume it, and it may delete interfaces.
 
-use ebb_model::ResourceId;
-use ebb_model::json;
+use ebb_model::{ResourceId, json};
 use foldhash::HashSet;
 use serde_json::Value;
 
@@ -58,10 +57,10 @@ impl ExecutionRoles {
 }
 
 impl Node {
-/// Returns the ID by which a request names the resource.
-pub fn resource_id(&self) -> ResourceId<'_> {
-ResourceId::new(&self.stack, &self.row.logical_id)
-}
+    /// Returns the ID by which a request names the resource.
+    pub fn resource_id(&self) -> ResourceId<'_> {
+        ResourceId::new(&self.stack, &self.row.logical_id)
+    }
 
     /// Whether AWS refuses its delete while a network interface of a function uses it.
     pub(crate) fn can_hold_interfaces(&self) -> bool {

@@ -1,9 +1,8 @@
 //! Whether a teardown deletes a resource or retains it, as far as its record and the request tell. Nothing else reads a
 //! resource's `DeletionPolicy` for that. The planner puts the answer into [`Node::fate`], and the worker asks again.
 
-use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
-use ebb_model::{Code, Policy, Row, Run};
+use ebb_model::{Code, Policy, ResourceId, Row, Run};
 
 use crate::Node;
 
@@ -57,7 +56,9 @@ impl Fate {
             }
             // An unfinished teardown has replaced the template's policy with `Retain`, so the confirmation needs that option, too.
             Fate::Retain(Retention::Request)
-                if run.options.delete_retained && run.confirms_id(ResourceId::new(stack, &row.logical_id)) && is_store(&row.resource_type) =>
+                if run.options.delete_retained
+                    && run.confirms_id(ResourceId::new(stack, &row.logical_id))
+                    && is_store(&row.resource_type) =>
             {
                 let deleted = if row.owes_snapshot() { Fate::Snapshot } else { Fate::Delete };
                 spared_by_type(row).map_or(deleted, Fate::Retain)

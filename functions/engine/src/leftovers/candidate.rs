@@ -1,13 +1,12 @@
 //! Defines what a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. The
 //! run remembers no property.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::history::{LastSeen, Period, RecordAt};
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
 use ebb_model::json::is_default;
-use ebb_model::{Millis, ProvisionedBy, Resource, Row, Run, text};
+use ebb_model::{Millis, ProvisionedBy, Resource, ResourceId, Row, Run, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Entry, Facts, Kind, ResourceAddress, UniqueId};

@@ -7,12 +7,11 @@
 //!
 //! The older cdkd takes a bucket, a log group, a queue or a topic over instead.
 
-use ebb_model::ResourceId;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::cdkd::state::{Origin, sets_name};
 use ebb_model::id::nesting;
-use ebb_model::{Row, StateDoc, text};
+use ebb_model::{ResourceId, Row, StateDoc, text};
 
 use super::{Entry, Kind, LeftBy, Update};
 use crate::RunRecord;

@@ -1,13 +1,12 @@
 //! Turns an entry into a resource of a run, and says whether a request lets the run delete it.
 
-use ebb_model::ResourceId;
 use std::borrow::Cow;
 
 use ebb_catalog::{Method, copies, is_kms_key};
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
-use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, Row, Run, text};
+use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, text};
 use serde_json::{Map, Value, json};
 
 use super::{Entry, Kind, LeftBy, Lives, SavedRow};
@@ -58,8 +57,8 @@ impl Entry {
     /// Returns the stack that had the leftover, which can be a nested one, and the logical ID.
     pub fn origin(&self) -> (&str, &str) {
         let id = ResourceId::in_stack("", &self.id);
-(id.stack, id.logical_id)
-}
+        (id.stack, id.logical_id)
+    }
 
     /// Returns the leftover's logical ID in a run: `Orders@left-1a2b3c4d5e6f`.
     pub fn name_in_run(&self) -> String {

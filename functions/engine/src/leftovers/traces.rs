@@ -1,17 +1,15 @@
 //! Defines what a run notes in its record about the things that it may leave. The states do not tell it later, because deleted
 //! resources leave them.
 
-use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_catalog::is_custom_resource;
 use ebb_model::cdkd::history::{EarlierKeys, TriedCreate};
 use ebb_model::cdkd::owner::{only_owner, owners_of};
-use ebb_model::id::nesting;
 use ebb_model::json::is_default;
 use ebb_model::provider::snapshot;
 use ebb_model::request::label::ShortNames;
-use ebb_model::{Arn, Row, StateDoc, is_masked, text};
+use ebb_model::{Arn, ResourceId, Row, StateDoc, is_masked, text};
 use serde::{Deserialize, Serialize};
 
 use super::fixed_names::blocks_deployment;

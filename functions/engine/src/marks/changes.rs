@@ -20,7 +20,7 @@ pub type StoredMarks = BTreeMap<String, Vec<Holder>>;
 
 /// The changes of one step, by the path of each mark.
 #[derive(Default)]
-pub struct Step<'a>(pub BTreeMap<String, Vec<Change<'a>>>);
+pub struct MarkStep<'a>(pub BTreeMap<String, Vec<Change<'a>>>);
 
 pub enum Change<'a> {
     Add(Vec<Holder>),
@@ -38,7 +38,7 @@ pub enum Change<'a> {
     EndWithLeftovers(&'a RunRecord, Vec<String>),
 }
 
-impl<'a> Step<'a> {
+impl<'a> MarkStep<'a> {
     fn add(&mut self, path: String, change: Change<'a>) {
         self.0.entry(path).or_default().push(change);
     }
@@ -50,10 +50,14 @@ impl Change<'_> {
             Change::Add(holders) => holders.iter().for_each(|holder| mark.add(holder)),
             Change::NoteRequest(run, node) => choices::note_request(mark, run, node),
             Change::NoteChoice(entry, list) => mark.note_dismissal(entry, list),
-            Change::EndWithResource(record, node) => mark.holders.retain(|holder| !choices::ends_with_delete(holder, record, node)),
+            Change::EndWithResource(record, node) => {
+                mark.holders.retain(|holder| !choices::ends_with_delete(holder, record, node))
+            }
             Change::EndChoices => mark.holders.retain(|holder| !holder.kind.is_choice()),
             Change::EndWithData(run, node) => mark.holders.retain(|holder| !holder.is_known_to_end_with(run, node)),
-            Change::EndWithLeftovers(record, gone_types) => mark.holders.retain(|holder| !ends_with_leftovers(holder, record, gone_types)),
+            Change::EndWithLeftovers(record, gone_types) => {
+                mark.holders.retain(|holder| !ends_with_leftovers(holder, record, gone_types))
+            }
         }
     }
 }
@@ -85,8 +89,8 @@ impl<'a> Retained<'a> {
         self.resources.iter().flat_map(|(node, _)| self.marks_to_copy(node)).collect()
     }
 
-    pub fn steps(&self, stored: &StoredMarks) -> Vec<Step<'a>> {
-        let mut step = Step::default();
+    pub fn steps(&self, stored: &StoredMarks) -> Vec<MarkStep<'a>> {
+        let mut step = MarkStep::default();
         for (node, row) in &self.resources {
             let path = MarkPaths::in_run(self.run).resource(node);
             if row.has_reason(Code::RetainedByRequest) {
@@ -94,7 +98,8 @@ impl<'a> Retained<'a> {
             }
             let mut holders = self.for_data.get(&node.id).cloned().unwrap_or_default();
             for by_name in self.marks_to_copy(node) {
-                let is_for_key = |holder: &&Holder| key_of(&node.row).is_some_and(|key_id| holder.needs_key(key_id, &self.run.region));
+                let is_for_key =
+                    |holder: &&Holder| key_of(&node.row).is_some_and(|key_id| holder.needs_key(key_id, &self.run.region));
                 holders.extend(stored.get(&by_name).into_iter().flatten().filter(is_for_key).cloned().map(Holder::behind_alias));
             }
             // Without a holder, it stays for a mark that exists already.
@@ -114,9 +119,9 @@ impl<'a> Retained<'a> {
 }
 
 /// In a run for leftovers, marks those that `retainResources` names, and those that someone has dismissed with an earlier release.
-pub fn for_chosen_leftovers<'a>(record: &'a RunRecord, graph: &Graph) -> Vec<Step<'a>> {
+pub fn for_chosen_leftovers<'a>(record: &'a RunRecord, graph: &Graph) -> Vec<MarkStep<'a>> {
     let (run, listed) = (&record.run, &record.traces.listed);
-    let mut requests = Step::default();
+    let mut requests = MarkStep::default();
     for node in graph.nodes().iter().filter(|node| !record.is_leftover_gone(&node.id)) {
         if listed.entries.get(&node.id).is_some_and(|entry| entry.is_named_by(run) && !entry.is_copy()) {
             requests.add(MarkPaths::in_run(run).resource(node), Change::Add(vec![Holder::request(run, node).as_listed(listed)]));
@@ -130,8 +135,8 @@ pub fn for_chosen_leftovers<'a>(record: &'a RunRecord, graph: &Graph) -> Vec<Ste
 }
 
 /// Notes that someone has dismissed these `entries` of the list `key`: first in the marks of what they need, and then in their own.
-pub fn for_dismissals<'a>(key: &StackKey, entries: &[&'a Entry]) -> Vec<Step<'a>> {
-    let mut own = Step::default();
+pub fn for_dismissals<'a>(key: &StackKey, entries: &[&'a Entry]) -> Vec<MarkStep<'a>> {
+    let mut own = MarkStep::default();
     for entry in entries {
         own.add(MarkPaths::in_stack(key).leftover(entry), Change::Add(vec![Holder::dismissal(key, entry)]));
     }
@@ -140,8 +145,8 @@ pub fn for_dismissals<'a>(key: &StackKey, entries: &[&'a Entry]) -> Vec<Step<'a>
 
 /// Notes in the marks of what these `entries` need that a person has chosen them. Such a leftover needs more of other stacks than
 /// one that only its policy retains.
-pub fn for_needs_of_chosen<'a>(key: &StackKey, entries: &[&'a Entry]) -> Step<'a> {
-    let mut step = Step::default();
+pub fn for_needs_of_chosen<'a>(key: &StackKey, entries: &[&'a Entry]) -> MarkStep<'a> {
+    let mut step = MarkStep::default();
     for entry in entries {
         for path in &entry.facts.marks {
             step.add(path.clone(), Change::NoteChoice(entry, key.clone()));
@@ -151,13 +156,15 @@ pub fn for_needs_of_chosen<'a>(key: &StackKey, entries: &[&'a Entry]) -> Step<'a
 }
 
 /// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted data needed.
-pub fn after_deletes<'a>(record: &'a RunRecord, graph: &'a Graph) -> Vec<Step<'a>> {
+pub fn after_deletes<'a>(record: &'a RunRecord, graph: &'a Graph) -> Vec<MarkStep<'a>> {
     let (run, paths) = (&record.run, MarkPaths::in_run(&record.run));
     if run.dry_run {
         return Vec::new();
     }
-    let mut step = Step::default();
-    for node in graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted)) {
+    let mut step = MarkStep::default();
+    for node in
+        graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted))
+    {
         let has_waited = record.traces.listed.holds.values().any(|needed| needed.contains(&node.id));
         if has_waited || record.traces.marked.contains(&node.id) || run.confirms_id(node.resource_id()) {
             for path in paths.all_for(node).into_iter().chain(own_key_mark(&node.row)) {
@@ -192,7 +199,7 @@ pub fn paths_of_gone_leftovers(record: &RunRecord) -> BTreeSet<String> {
 }
 
 /// Removes the entries that end with those leftovers. `stored` has the marks of [`paths_of_gone_leftovers`].
-pub fn after_leftovers<'a>(record: &'a RunRecord, stored: &StoredMarks) -> Vec<Step<'a>> {
+pub fn after_leftovers<'a>(record: &'a RunRecord, stored: &StoredMarks) -> Vec<MarkStep<'a>> {
     let paths = MarkPaths::in_run(&record.run);
     // Nothing needs a resource that is gone.
     let mut gone_types: BTreeMap<String, Vec<String>> = BTreeMap::new();
@@ -202,7 +209,7 @@ pub fn after_leftovers<'a>(record: &'a RunRecord, stored: &StoredMarks) -> Vec<S
         }
     }
     let ending = |paths: BTreeSet<String>| {
-        let mut step = Step::default();
+        let mut step = MarkStep::default();
         for path in paths {
             let types = gone_types.get(&path).cloned().unwrap_or_default();
             step.add(path, Change::EndWithLeftovers(record, types));

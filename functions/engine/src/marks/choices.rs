@@ -4,10 +4,9 @@
 //! For example, someone saves the bucket of a preview, and the pull request is reopened. cdkd takes the bucket over, with the policy
 //! `Delete`. The next teardown still retains it.
 
-use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
 use ebb_model::id::nesting;
-use ebb_model::{RequestOption, Row, Run, text};
+use ebb_model::{RequestOption, ResourceId, Row, Run, text};
 
 use crate::marks::holder::{Chosen, Holder, HolderKind, Mark, Meaning};
 use crate::plan::foreseen::Offer;

@@ -7,20 +7,19 @@
 
 pub mod changes;
 pub mod choices;
-pub mod paths;
 pub mod holder;
 mod in_teardown;
 mod inside;
 mod overridden;
+pub mod paths;
 mod spared;
 
-use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::identity::{Hash, hash};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::cdkd::kms::{key_id, key_texts};
-use ebb_model::{Row, Run, StateDoc};
+use ebb_model::{ResourceId, Row, Run, StateDoc};
 use holder::{Gone, Holder};
 pub use in_teardown::{MarkedNeed, graph_with_holders};
 pub(crate) use in_teardown::{OwnHolders, reaches, retain, retain_for_holders, retain_for_marks};

@@ -1,10 +1,9 @@
 //! What follows for a teardown with `onlyLeftovers` from all states of the bucket, the stack's own included. No state refuses it:
 //! what a state records or needs just stays.
 
-use ebb_model::ResourceId;
 use ebb_model::request::label::without_digits;
 use ebb_model::request::short_id;
-use ebb_model::{Run, text};
+use ebb_model::{ResourceId, Run, text};
 
 use super::verdict::Judge;
 use super::{How, Need, Neighbour, NeighbourVerdict, Seen};
@@ -52,7 +51,8 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> NeighbourVer
             verdict.needed.entry(found.id.to_owned()).or_insert(Need::Retain(why));
         }
     }
-    let is_retained = |id: &str| [id, without_digits(id)].iter().any(|id| run.retains(ResourceId::new(&run.stack, short_id(&run.stack, id))));
+    let is_retained =
+        |id: &str| [id, without_digits(id)].iter().any(|id| run.retains(ResourceId::new(&run.stack, short_id(&run.stack, id))));
     let going = answers.iter().filter(|found| !verdict.needed.contains_key(found.id) && !is_retained(found.id));
     let only_named = going.take(NAMED).map(|found| {
         let (by, id) = (judge.row_of(found.other, &found.found.by), text::display(without_digits(found.id)));

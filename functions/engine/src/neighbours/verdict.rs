@@ -1,16 +1,14 @@
 //! What follows for a run from all its neighbours: whether it is refused, and which of its resources stay. Every message names
 //! the other stack, and none has the value of a property.
 
-use ebb_model::ResourceId;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use ebb_model::cause::refusal::User;
 use ebb_model::cdkd::state::{Import, producer, tree};
-use ebb_model::id::nesting;
 use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
-use ebb_model::{Refusal, RequestOption, Result, Run, root_of, text};
+use ebb_model::{Refusal, RequestOption, ResourceId, Result, Run, root_of, text};
 
 use super::needs::{How, Use};
 use super::refusal::refuse_consumers;

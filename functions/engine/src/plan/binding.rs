@@ -9,9 +9,8 @@
 //! protection of an Auto Scaling group's instances, and AppConfig's check of recent use. A new resource that is retained does not
 //! count.
 
-use ebb_model::ResourceId;
 use ebb_model::request::saving::only_saves;
-use ebb_model::{Refusal, Result, Run, RunError, RunResult, text};
+use ebb_model::{Refusal, ResourceId, Result, Run, RunError, RunResult, text};
 
 use crate::guardrails::DENIABLE;
 use crate::marks::holder::OtherCopies;
@@ -75,9 +74,7 @@ fn options_beyond(run: &Run, planned: &Run) -> Vec<String> {
     let had: Vec<String> = planned.options.given().map(|(name, _)| name).collect();
     let options =
         run.options.given().map(|(name, _)| name).filter(|name| DENIABLE.contains(&name.as_str()) && !had.contains(name));
-    let is_new = |id: &&String| {
-        !planned.confirms_id(ResourceId::in_stack(&run.stack, id))
-    };
+    let is_new = |id: &&String| !planned.confirms_id(ResourceId::in_stack(&run.stack, id));
     let confirmed = run.confirm_resources.iter().filter(is_new).map(|id| format!("{} in confirmResources", text::brief(id, 100)));
     options.chain(confirmed).collect()
 }

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::marks::holder::OtherCopies;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
-#[serde(rename_all = "camelCase")]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[serde(tag = "mode", rename_all = "camelCase")]
 pub enum TaskMode {
     /// Make the preflight check, which changes nothing.
     #[default]
@@ -22,7 +22,20 @@ pub enum TaskMode {
     /// The run was stopped during the delete: read whether the resource still exists, and change nothing.
     CheckExists,
     /// It is retained and blocks other resources: read whether it still exists, and change nothing.
-    CheckRetained,
+    CheckRetained(RetainedCheck),
+}
+
+/// What only the check of something that stays asks. A task that can delete has none of it.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[serde(default)]
+pub struct RetainedCheck {
+    /// For a resource that stays because of marks: their keys in the bucket. The worker then also asks whether what they list
+    /// still exists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub marks: Vec<String>,
+    /// For a resource that no state records: what to ask AWS about.
+    pub probe: Option<crate::leftovers::Probe>,
 }
 
 /// How a task asks whether a CloudFormation stack owns the data that its delete would remove.
@@ -107,6 +120,7 @@ pub struct Task {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub parent_stays: bool,
     /// What to do. A payload must have it, so that no worker deletes what another version of the planner wants to check.
+    #[serde(flatten)]
     pub mode: TaskMode,
     /// For a container, such as a hosted zone: how many of the things in it can be the run's own. `None` if that is unknown.
     pub own_contents: Option<usize>,
@@ -124,10 +138,7 @@ pub struct Task {
     /// For the check of a database with a final snapshot: how many the run takes that count against the same quota.
     #[serde(default, skip_serializing_if = "is_default")]
     pub snapshots: usize,
-    /// For a resource that stays because of marks: their keys in the bucket. The worker then also asks whether what they list
-    /// still exists.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub marks: Vec<String>,
+
     /// For the check of data with a key: the worker also asks whether snapshots or backups outlive it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_for_copies: bool,
@@ -140,8 +151,7 @@ pub struct Task {
     pub may_empty: Vec<EmptiedStore>,
     /// One task of a run asks this in place of the question about its own resource.
     pub stack_question: Option<Box<StackQuestion>>,
-    /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
-    pub probe: Option<crate::leftovers::Probe>,
+
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.
@@ -153,7 +163,12 @@ pub struct Task {
 
 impl Task {
     pub fn is_preflight(&self) -> bool {
-        matches!(self.mode, TaskMode::Check | TaskMode::CheckRetained)
+        matches!(self.mode, TaskMode::Check | TaskMode::CheckRetained(_))
+    }
+
+    /// Returns what the task asks about something that stays, or `None` if it has another mode.
+    pub fn retained_check(&self) -> Option<&RetainedCheck> {
+        if let TaskMode::CheckRetained(check) = &self.mode { Some(check) } else { None }
     }
 }
 

@@ -3,11 +3,11 @@
 //! For example, a preview was deployed in May and in June, and swept after each. In July a push has failed, and its rollback has
 //! retained a user pool. The list has three pools. Only that of June belongs into the import.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_catalog::is_custom_resource;
 use ebb_catalog::parts::is_item_of_pool;
+use ebb_model::ResourceId;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::request::label::{ShortNames, is_argument};
 

@@ -1,12 +1,11 @@
 //! What has become of a stack since the teardown that has left its data.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_model::cdkd::history::PastRun;
 use ebb_model::request::label::{Named, ShortNames, is_argument};
-use ebb_model::request::{short_id};
-use ebb_model::{StateDoc, text};
+use ebb_model::request::short_id;
+use ebb_model::{ResourceId, StateDoc, text};
 
 use crate::Node;
 use crate::leftovers::{Entry, Kind, noun};

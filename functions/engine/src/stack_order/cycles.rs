@@ -49,7 +49,10 @@ fn crossed(cycle: &[usize], imports: &[Edge], needs: &[Edge]) -> Option<usize> {
     let importers_of = |stack: usize| imports.iter().filter(move |(_, on)| *on == stack).map(|(by, _)| *by);
     let through = needs.iter().flat_map(|&(dependent, stack)| importers_of(dependent).map(move |importer| (importer, stack)));
     let circle = stack_order::cycles(&Vec::from_iter(imports.iter().copied().chain(through))).concat();
-    circle.iter().chain(cycle).copied().find(|stack| importers_of(*stack).next().is_none()).filter(|_| !circle.is_empty())
+    if circle.is_empty() {
+        return None;
+    }
+    circle.iter().chain(cycle).copied().find(|stack| importers_of(*stack).next().is_none())
 }
 
 fn all(trees: &[Tree], cycle: Vec<usize>, code: &str, why: &str) -> Vec<(usize, Excluded)> {

@@ -152,12 +152,12 @@ mod tests {
 
     #[test]
     fn a_cycle_goes_together_only_if_all_of_it_and_its_consumers_are_chosen() {
-        let of = |chosen: &[usize]| {
+        let result_for = |chosen: &[usize]| {
             let position = chosen.iter().enumerate().map(|(at, n)| (*n, at)).collect();
             companions(&EDGES, &[vec![0, 1]], &position)
         };
-        assert_eq!(of(&[2, 0, 1]), [vec![], vec![2], vec![1]]);
-        assert!(of(&[0, 1]).concat().is_empty() && of(&[2, 0]).concat().is_empty());
+        assert_eq!(result_for(&[2, 0, 1]), [vec![], vec![2], vec![1]]);
+        assert!(result_for(&[0, 1]).concat().is_empty() && result_for(&[2, 0]).concat().is_empty());
     }
 
     #[test]
@@ -181,13 +181,13 @@ mod tests {
             result: None,
             plan: None,
         };
-        let of = |status: Status, dry_run: bool| {
+        let result_for = |status: Status, dry_run: bool| {
             let others =
                 [row(1, "us-east-1", Status::Running), row(2, "eu-west-1", status), row(3, "us-east-1", Status::Running)];
             goes_with(&row(0, "us-east-1", Status::Running), &others, dry_run)
         };
-        assert_eq!(of(Status::Waiting, false), ["S1", "eu-west-1/S2"]);
-        assert_eq!(of(Status::Ended, false), [""; 0]);
-        assert_eq!(of(Status::Waiting, true), ["S1", "eu-west-1/S2"]);
+        assert_eq!(result_for(Status::Waiting, false), ["S1", "eu-west-1/S2"]);
+        assert_eq!(result_for(Status::Ended, false), [""; 0]);
+        assert_eq!(result_for(Status::Waiting, true), ["S1", "eu-west-1/S2"]);
     }
 }

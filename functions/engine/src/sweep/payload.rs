@@ -354,7 +354,7 @@ impl StackResult {
         let lost_data = guarded.map(|_| lost_data(output.stack.as_deref().unwrap_or_default(), &output.effects));
         let safeguards = guarded.map(|_| Safeguards::from_effects(output.stack.as_deref().unwrap_or_default(), &output.effects));
         // The first input is the one that ends the stack.
-let first_input = if result == RunResult::Partial { output.next_inputs.first() } else { None };
+        let first_input = if result == RunResult::Partial { output.next_inputs.first() } else { None };
         let to_retain = first_input.map(|next| next.request().retain_resources).filter(|ids| !ids.is_empty());
         let mut message = text::display(&output.message);
         if result == RunResult::Error

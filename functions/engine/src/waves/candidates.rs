@@ -6,7 +6,7 @@ use super::{PlanContext, frontier};
 use crate::leftovers::{Candidate, Treatment};
 use crate::orphans::retain_for;
 use crate::record::{Answer, Existence, PlanNext};
-use crate::{Graph, RunRecord, Task, TaskMode, TaskResult};
+use crate::{Graph, RetainedCheck, RunRecord, Task, TaskMode, TaskResult};
 
 /// Fewer than in other waves, because each task has an ID of up to 1 KiB.
 const AT_ONCE: usize = 40;
@@ -34,9 +34,8 @@ pub(super) fn in_flight(record: &RunRecord) -> Vec<Task> {
             id: candidate.name(),
             resource_type: candidate.resource_type.clone(),
             step: record.step,
-            mode: TaskMode::CheckRetained,
+            mode: TaskMode::CheckRetained(RetainedCheck { marks: Vec::new(), probe: Some(candidate.probe()) }),
             asks_for_copies: ebb_catalog::copies::share_key_with(&candidate.resource_type),
-            probe: Some(candidate.probe()),
             ..Task::default()
         });
     }

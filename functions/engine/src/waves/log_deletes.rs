@@ -1,10 +1,9 @@
 //! With `deleteLogs`: deletes the log groups that AWS made for deleted resources, after all resources are settled. The groups
 //! have a graph of their own, because no state records them. The rules of a wave are the same.
 
-use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::id::nesting;
+use ebb_model::ResourceId;
 
 use super::{CriticalPath, PlanContext, PlanState, blocked, bound, frontier, results, tasks};
 use crate::leftovers::LOG_GROUP;

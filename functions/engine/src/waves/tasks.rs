@@ -7,7 +7,7 @@ use ebb_model::cdkd::kms::can_encrypt;
 
 use super::{CriticalPath, bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::retention::needs::{Links, asks_for_copies, staying_records};
-use crate::{Graph, ResourceRecord, RunRecord, Task, TaskMode};
+use crate::{Graph, ResourceRecord, RetainedCheck, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
 const MAX_CHECKS: usize = 40;
@@ -65,7 +65,7 @@ pub(super) fn in_flight(
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
             mode: match row.preflight {
-                _ if row.status.is_settled() => TaskMode::CheckRetained,
+                _ if row.status.is_settled() => TaskMode::CheckRetained(RetainedCheck { marks: Vec::new(), probe }),
                 true => TaskMode::Check,
                 false if frontier::needs_check(record, row) => TaskMode::CheckAndDelete,
                 false => TaskMode::Delete,
@@ -80,7 +80,6 @@ pub(super) fn in_flight(
                 started_cluster: databases::started_cluster(record, &graph.nodes()[n]),
                 ..row.callback_context.clone()
             },
-            probe,
             own_since: row.own_since,
             staying_records: staying_records(record, &links, &rows, n),
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),

@@ -48,7 +48,10 @@ impl Crash {
 
     /// The crash inside a nested execution, such as a segment. The Cause describes that execution, with `Error` and `Cause`.
     fn nested_crash(&self) -> Option<Crash> {
-        let description = self.cause.as_deref().filter(|_| self.error == NESTED_FAILED)?;
+        if self.error != NESTED_FAILED {
+            return None;
+        }
+        let description = self.cause.as_deref()?;
         serde_json::from_str::<Crash>(description).ok().filter(|nested| !nested.error.is_empty())
     }
 }

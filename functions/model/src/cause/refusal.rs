@@ -1,4 +1,4 @@
-//! Why Ebb refuses a run, as data beside the message. Programs rely on the names, so renaming one is a breaking change.
+//! Why Ebb refuses a run, as data in addition to the message. Programs rely on the names, so renaming one is a breaking change.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -192,7 +192,7 @@ pub struct UsedBy {
     /// The same as data, with one entry for each stack and what it uses.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub used: Vec<Used>,
-    /// What the message says besides the uses and the ways out, such as why one of the stacks cannot be torn down.
+    /// What the message says apart from the uses and the ways out, such as why one of the stacks cannot be torn down.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
     /// How many entries the lists lack.
@@ -232,7 +232,7 @@ impl UsedBy {
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Used {
-    /// The other stack, with its region and its prefix if it is not beside the refused one.
+    /// The other stack, with its region and its prefix if these differ from those of the refused one.
     pub by: String,
     /// The logical ID of the resource, or the name of the export.
     pub id: String,

@@ -140,11 +140,16 @@ mod tests {
 
     #[test]
     fn the_name_in_a_sweep_says_which_stack_it_may_be() {
-        let of = |end: &str, stack: &str| {
+        let result_for = |end: &str, stack: &str| {
             NameInSweep::parse(&format!("20260815T093012123Z-1a2b3c4d-0.{end}")).unwrap().may_be_of(stack)
         };
-        assert!(of("2-Pr-1", "Pr-1") && of("2.2-Pr-1", "Pr-1") && !of("2-Pr-1", "Pr-12") && !of("2-Pr-12", "Pr-1"));
-        assert!(of(&format!("2-{}", "L".repeat(47)), &"L".repeat(100)));
+        assert!(
+            result_for("2-Pr-1", "Pr-1")
+                && result_for("2.2-Pr-1", "Pr-1")
+                && !result_for("2-Pr-1", "Pr-12")
+                && !result_for("2-Pr-12", "Pr-1")
+        );
+        assert!(result_for(&format!("2-{}", "L".repeat(47)), &"L".repeat(100)));
     }
 
     #[test]

@@ -225,7 +225,7 @@ impl From<&StackRef> for Request {
 }
 
 /// Nothing is deleted unless `confirm` repeats the `name` of what is to be deleted.
-pub fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of: &str) -> Result<()> {
+pub fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, noun: &str) -> Result<()> {
     let what = match confirm {
         _ if dry_run => return Ok(()),
         Some(confirm) if confirm == name => return Ok(()),
@@ -233,7 +233,7 @@ pub fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of: &str)
         None => "is missing. It must be",
     };
     Err(invalid(format!(
-        r#"`confirm` {what} the {of}'s name. To delete, add "confirm": "{name}"; to see the plan, add "dryRun": true"#
+        r#"`confirm` {what} the {noun}'s name. To delete, add "confirm": "{name}"; to see the plan, add "dryRun": true"#
     )))
 }
 

@@ -31,21 +31,21 @@ pub fn fault_of_stack_name(stack: &str) -> Option<String> {
     (!is_stack_name(stack)).then(|| format!("is not a stack's name: {rule}"))
 }
 
-/// Checks where states are. `of` is the path of the object that has the fields, such as `accounts[0].`.
-pub fn check_location(of: &str, bucket: Option<&str>, prefix: Option<&str>) -> Result<()> {
-    let bucket_field = format_args!("{of}bucket");
+/// Checks where states are. `parent` is the path of the object that has the fields, such as `accounts[0].`.
+pub fn check_location(parent: &str, bucket: Option<&str>, prefix: Option<&str>) -> Result<()> {
+    let bucket_field = format_args!("{parent}bucket");
     require(bucket.is_none_or(is_bucket_name), bucket_field, "is not a bucket's name; leave it out for the default")?;
-    prefix.map_or(Ok(()), |prefix| check_prefix(prefix).or_else(|what| require(false, format_args!("{of}prefix"), what)))
+    prefix.map_or(Ok(()), |prefix| check_prefix(prefix).or_else(|what| require(false, format_args!("{parent}prefix"), what)))
 }
 
-/// Checks a role. `of` is the path of the object that has the fields.
-pub fn check_target(of: &str, target: &Target) -> Result<()> {
+/// Checks a role. `parent` is the path of the object that has the fields.
+pub fn check_target(parent: &str, target: &Target) -> Result<()> {
     let role = "is not a role's ARN such as arn:aws:iam::123456789012:role/ebb-target";
-    require(is_role_arn(&target.role_arn), format_args!("{of}roleArn"), role)?;
+    require(is_role_arn(&target.role_arn), format_args!("{parent}roleArn"), role)?;
     let allowed = |c: char| c.is_ascii_alphanumeric() || "_+=,.@:/-".contains(c);
     let is_external_id = |id: &str| (2..=1224).contains(&id.len()) && id.chars().all(allowed);
     let rule = "must be 2 to 1224 of the characters A-Z a-z 0-9 _ + = , . @ : / -";
-    require(target.external_id.as_deref().is_none_or(is_external_id), format_args!("{of}externalId"), rule)
+    require(target.external_id.as_deref().is_none_or(is_external_id), format_args!("{parent}externalId"), rule)
 }
 
 /// Refuses a request that asks for an answer and cannot get one: it would delete while its sender waits in vain.

@@ -1,24 +1,23 @@
 //! The lists in which a request names single resources: `retainResources` and `confirmResources`.
 
-use crate::ResourceId;
 use crate::id::nesting;
 use crate::request::input::require;
-use crate::{Request, RequestOption, Result, is_region, is_stack_name, text};
+use crate::{Request, RequestOption, ResourceId, Result, is_region, is_stack_name, text};
 
 /// The most IDs in one list.
 pub const MAX_IDS: usize = 100;
-/// The most bytes of the IDs of both lists. The run has them, and it is in every payload beside a wave and its results.
+/// The most bytes of the IDs of both lists. The run has them, and it is in every payload, together with a wave and its results.
 pub const MAX_ID_BYTES: usize = 4096;
 
 /// Returns the region and the stack that a name in `goesWith` means in a request for `region`.
 pub fn region_and_stack<'a>(region: &'a str, name: &'a str) -> (&'a str, &'a str) {
-name.split_once('/').unwrap_or((region, name))
+    name.split_once('/').unwrap_or((region, name))
 }
 
 /// How a request for `stack` names the resource `id` (`stack/LogicalId`): by its logical ID alone, unless it is in a nested stack.
 pub fn short_id<'a>(stack: &'a str, id: &'a str) -> &'a str {
     let meant = ResourceId::in_stack(stack, id);
-if meant.stack == stack && !meant.logical_id.contains('/') { meant.logical_id } else { id }
+    if meant.stack == stack && !meant.logical_id.contains('/') { meant.logical_id } else { id }
 }
 
 /// Whether a request can have this ID. A state can have any logical ID, but people paste requests.
@@ -46,7 +45,9 @@ pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Resul
     let rule =
         format_args!("and `confirmResources` have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer resources");
     require(bytes <= MAX_ID_BYTES, RequestOption::RetainResources.field(), rule)?;
-    let in_both = retain.iter().find(|id| confirm.iter().any(|other| ResourceId::in_stack(stack, id) == ResourceId::in_stack(stack, other)));
+    let in_both = retain
+        .iter()
+        .find(|id| confirm.iter().any(|other| ResourceId::in_stack(stack, id) == ResourceId::in_stack(stack, other)));
     let Some(id) = in_both else { return Ok(()) };
     require(
         false,
@@ -106,7 +107,10 @@ mod tests {
             parse(json!({"retainResources": ["Table", "Shop/Queue"], "confirmResources": ["Shop~Child/Table"]})).unwrap();
         let ids = request.retain_resources.iter().chain(&request.confirm_resources);
         let ids: Vec<_> = ids.map(|id| ResourceId::in_stack("Shop", id)).collect();
-        assert_eq!(ids, [("Shop", "Table"), ("Shop", "Queue"), ("Shop~Child", "Table")].map(|(stack, id)| ResourceId::new(stack, id)));
+        assert_eq!(
+            ids,
+            [("Shop", "Table"), ("Shop", "Queue"), ("Shop~Child", "Table")].map(|(stack, id)| ResourceId::new(stack, id))
+        );
         assert_eq!([short_id("Shop", "Shop/Queue"), short_id("Shop", "Shop~Child/Table")], ["Queue", "Shop~Child/Table"]);
     }
 

@@ -1,11 +1,10 @@
 //! Turns the names in `retainResources` and `confirmResources` into exact IDs, before anything is decided. For example, a plan shows
 //! the bucket `Uploads`, a request retains `Uploads`, and its run has `Uploads0F311359`.
 
-use crate::ResourceId;
 use super::input::invalid;
 use super::label::{Named, ShortNames, short_path, short_type};
 use super::{resource_ids, short_id};
-use crate::{Refusal, RequestOption, Result, Row, Run, RunError, text};
+use crate::{Refusal, RequestOption, ResourceId, Result, Row, Run, RunError, text};
 
 /// How many resources the error for an ambiguous name lists.
 const MAX_NAMED: usize = 6;
@@ -59,7 +58,8 @@ impl PossibleResource {
 
     /// In `retainResources`, a logical ID means all that its resource has left. A confirmation is always for one leftover.
     fn has_id(&self, stack: &str, field: Field, typed: &str) -> bool {
-        let mut ids = self.origin().filter(|_| field == Field::Retain).into_iter().chain([self.id.as_str()]);
+        let origin = if field == Field::Retain { self.origin() } else { None };
+        let mut ids = origin.into_iter().chain([self.id.as_str()]);
         ids.any(|id| ResourceId::in_stack(stack, id) == ResourceId::in_stack(stack, typed))
     }
 

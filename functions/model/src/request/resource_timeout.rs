@@ -28,7 +28,7 @@ const CUSTOM_RESOURCE: &str = "AWS::CloudFormation::CustomResource";
 #[serde(transparent)]
 pub struct ResourceTimeout(pub Vec<String>);
 
-struct Setting<'a> {
+struct TimeoutSetting<'a> {
     /// `None` for all types.
     resource_type: Option<&'a str>,
     timeout: Millis,
@@ -51,10 +51,10 @@ impl ResourceTimeout {
 
     fn chosen(&self, resource_type: &str, own: Millis, is_slow: bool) -> Millis {
         let given = |wanted: Option<&str>| {
-            let mut last_first = self.0.iter().rev().filter_map(|value| Setting::parse(value).ok());
+            let mut last_first = self.0.iter().rev().filter_map(|value| TimeoutSetting::parse(value).ok());
             last_first.find(|setting| setting.resource_type == wanted).map(|setting| setting.timeout)
         };
-        let as_custom = || given(Some(CUSTOM_RESOURCE)).filter(|_| is_custom_resource(resource_type));
+        let as_custom = || if is_custom_resource(resource_type) { given(Some(CUSTOM_RESOURCE)) } else { None };
         let for_all = || given(None).map(|timeout| if is_slow { timeout.max(own) } else { timeout });
         given(Some(resource_type)).or_else(as_custom).or_else(for_all).unwrap_or(own)
     }
@@ -67,12 +67,12 @@ impl ResourceTimeout {
 
     /// A warning for each value whose type is none of the stack's `types`.
     pub fn unmatched<'a>(&self, types: impl Iterator<Item = &'a str> + Clone) -> Vec<String> {
-        let named = self.0.iter().filter_map(|value| Setting::parse(value).ok()?.resource_type);
+        let named = self.0.iter().filter_map(|value| TimeoutSetting::parse(value).ok()?.resource_type);
         let matches =
             |named: &str| types.clone().any(|name| name == named || named == CUSTOM_RESOURCE && is_custom_resource(name));
         let warning = |named: &str| {
             // A type that exists is not misspelt, however similar it is to another one.
-            let near = nearest(named, types.clone()).into_iter().next().filter(|_| registry::find(named).is_none());
+            let near = if registry::find(named).is_none() { nearest(named, types.clone()).into_iter().next() } else { None };
             let hint = near.map_or_else(String::new, |near| format!("; did you mean {near}?"));
             text::display(&format!("resourceTimeout names {named}, but the stack has no resource of that type{hint}"))
         };
@@ -87,7 +87,7 @@ impl ResourceTimeout {
         )?;
         for (n, value) in self.0.iter().enumerate() {
             let place = if self.0.len() > 1 { format!("[{n}]") } else { String::new() };
-            let checked = Setting::parse(value).map_err(str::to_owned).and_then(|setting| setting.check_spelling());
+            let checked = TimeoutSetting::parse(value).map_err(str::to_owned).and_then(|setting| setting.check_spelling());
             checked.map_err(|rule| invalid(format!("`resourceTimeout{place}` {rule}")))?;
         }
         Ok(())
@@ -105,7 +105,7 @@ fn is_slow(resource_type: &str, own: Millis) -> bool {
     }
 }
 
-impl<'a> Setting<'a> {
+impl<'a> TimeoutSetting<'a> {
     /// The error is the rule that the value breaks.
     fn parse(value: &'a str) -> Result<Self, &'static str> {
         if value.len() > MAX_VALUE_BYTES {
@@ -119,7 +119,7 @@ impl<'a> Setting<'a> {
             return Err(r#"must have a resource type before the `=`, as in "AWS::RDS::DBCluster=2h""#);
         }
         match duration::millis(time, Reading::SHORT).ok() {
-            Some(timeout @ 1000..=LONGEST) => Ok(Setting { resource_type, timeout }),
+            Some(timeout @ 1000..=LONGEST) => Ok(TimeoutSetting { resource_type, timeout }),
             Some(_) => Err("must be at least 1s and at most 24h"),
             None => Err(r#"must be a number with s, m or h, such as "45m", "1.5h" or "AWS::RDS::DBCluster=2h""#),
         }

@@ -1,6 +1,5 @@
 //! A run: one teardown of one stack. The check makes it from the execution, and the state machines pass it to the functions.
 
-use crate::ResourceId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -10,7 +9,7 @@ use crate::id::execution::{ExecutionArn, run_id};
 use crate::json::is_default;
 use crate::request::saving::Saving;
 use crate::time::words;
-use crate::{Millis, Options, Refusal, RequestOption, Resource, Result, RunError, StackKey};
+use crate::{Millis, Options, Refusal, RequestOption, Resource, ResourceId, Result, RunError, StackKey};
 
 /// The role that Ebb assumes in another account.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
@@ -91,39 +90,45 @@ pub struct Run {
 /// Where the states of an account's stacks are, and how Ebb reaches them.
 #[derive(Clone, Debug, Default)]
 pub struct StateLocation {
-pub account: String,
-pub bucket: String,
-pub bucket_region: String,
-pub prefix: String,
-pub target: Option<Target>,
+    pub account: String,
+    pub bucket: String,
+    pub bucket_region: String,
+    pub prefix: String,
+    pub target: Option<Target>,
 }
 
 impl StateLocation {
-/// Returns a dry run without options for a stack here. Ebb asks with it what a teardown of that stack would meet.
-pub fn dry_run(self, stack: &str, region: &str) -> Run {
-let StateLocation { account, bucket, bucket_region, prefix, target } = self;
-let (stack, region) = (stack.to_owned(), region.to_owned());
-Run { account, bucket, bucket_region, prefix, target, stack, region, dry_run: true, ..Run::default() }
-}
+    /// Returns a dry run without options for a stack here. Ebb asks with it what a teardown of that stack would meet.
+    pub fn dry_run(self, stack: &str, region: &str) -> Run {
+        let StateLocation { account, bucket, bucket_region, prefix, target } = self;
+        let (stack, region) = (stack.to_owned(), region.to_owned());
+        Run { account, bucket, bucket_region, prefix, target, stack, region, dry_run: true, ..Run::default() }
+    }
 }
 
 impl Run {
-/// Returns a run that says only which stack it is about. That is enough to find its objects and to write its marks.
-pub fn for_stack(StackKey { prefix, stack, region }: StackKey) -> Run {
-Run { prefix, stack, region, ..Run::default() }
-}
+    /// Returns a run that says only which stack it is about. That is enough to find its objects and to write its marks.
+    pub fn for_stack(StackKey { prefix, stack, region }: StackKey) -> Run {
+        Run { prefix, stack, region, ..Run::default() }
+    }
 
-pub fn location(&self) -> StateLocation {
-StateLocation { account: self.account.clone(), bucket: self.bucket.clone(), bucket_region: self.bucket_region.clone(), prefix: self.prefix.clone(), target: self.target.clone() }
-}
+    pub fn location(&self) -> StateLocation {
+        StateLocation {
+            account: self.account.clone(),
+            bucket: self.bucket.clone(),
+            bucket_region: self.bucket_region.clone(),
+            prefix: self.prefix.clone(),
+            target: self.target.clone(),
+        }
+    }
 
-pub fn key(&self) -> StackKey {
+    pub fn key(&self) -> StackKey {
         StackKey::new(&self.prefix, &self.stack, &self.region)
     }
 
     /// Whether `retainResources` names the resource. `ebb_engine::Fate` says whether it is retained.
     pub fn retains(&self, resource: ResourceId<'_>) -> bool {
-self.retain_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
+        self.retain_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
     }
 
     /// Whether `confirmResources` names the resource. A provider finds the run in its context.
@@ -132,7 +137,7 @@ self.retain_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == r
     }
 
     pub fn confirms_id(&self, resource: ResourceId<'_>) -> bool {
-self.confirm_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
+        self.confirm_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
     }
 
     /// Whether the run's advice may name the option.
@@ -211,7 +216,8 @@ self.confirm_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == 
 
     /// Whether `goesWith` names the stack, or the one in which it is nested.
     pub fn goes_with(&self, other: &StackKey) -> bool {
-        let is_meant = |name: &String| super::region_and_stack(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
+        let is_meant =
+            |name: &String| super::region_and_stack(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
         other.prefix == self.prefix && self.goes_with.iter().any(is_meant)
     }
 

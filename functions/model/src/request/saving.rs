@@ -85,7 +85,7 @@ pub fn only_saves(plan: Option<&str>) -> bool {
 }
 
 impl Saving {
-    /// In bytes of JSON. A run is in every payload, beside a wave and its results.
+    /// In bytes of JSON. A run is in every payload, together with a wave and its results.
     pub const ROOM_IN_RUN: usize = 2048;
 
     /// Nothing is saved, and no command would save it as it is named.

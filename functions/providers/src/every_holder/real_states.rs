@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use ebb_engine::waves::{PlanContext, disposition};
-use ebb_engine::{CriticalPath, Graph, Node, RunRecord, Status, Task, TaskMode, TaskOutcome, TaskResult, waves};
+use ebb_engine::{CriticalPath, Graph, Node, RunRecord, Status, Task, TaskOutcome, TaskResult, waves};
 use ebb_model::provider::blockers::{Action, Course, Identity};
 use ebb_model::{Layout, Preflight, Row, Run, StateDoc};
 use serde_json::{Value, json};
@@ -114,7 +114,7 @@ fn checks(run: &Run, graph: &Graph) -> (RunRecord, Vec<Task>) {
     loop {
         record = waves::advance(record, graph, &path, &results, context);
         let tasks = waves::tasks(&record, graph, &path);
-        if tasks.first().is_none_or(|task| task.mode != TaskMode::CheckRetained) {
+        if tasks.first().is_none_or(|task| task.retained_check().is_none()) {
             return (record, tasks);
         }
         results = tasks.iter().map(|task| TaskResult::new(&task.id, task.step, TaskOutcome::Checked(Preflight::Clear))).collect();

@@ -11,7 +11,7 @@ pub use stop::{RunToStop, way_to_stop};
 pub use unlock::{BEFORE_UNLOCK, why_not_unlock};
 
 /// Writes a time for the reader.
-type When<'a> = &'a dyn Fn(Millis) -> String;
+pub(crate) type When<'a> = &'a dyn Fn(Millis) -> String;
 
 const MOST_ACCOUNTS: usize = 10;
 

@@ -78,7 +78,7 @@ impl RunToStop {
 pub fn way_to_stop(ebb: &Ebb, lock_owner: Option<&str>) -> NextCommand {
     // Both commands work only in the account of the installation.
     let place = ebb.app_account.as_ref().map_or_else(String::new, |account| format!(" in account {}", text::display(account)));
-    let profile = ebb.profile.clone().filter(|_| ebb.app_account.is_none());
+    let profile = if ebb.app_account.is_none() { ebb.profile.clone() } else { None };
     let mut at_home = Ebb { profile, app_account: None, ..ebb.clone() };
     let owner: Vec<&str> = lock_owner.iter().flat_map(|owner| owner.split([':', '/'])).collect();
     let [_, region, machine, execution] = owner[..] else {

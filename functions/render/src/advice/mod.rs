@@ -43,7 +43,7 @@ pub struct Advice {
     /// What to do, in the words of an output. `None` if there is nothing to do, or if the commands say it all.
     pub step: Option<String>,
     /// The step in place of that of the output, which knows neither the other stacks nor later events. Unlike `step`, it is also
-    /// set beside commands, because JSON always has a step.
+    /// set if there are commands, because JSON always has a step.
     pub corrected_step: Option<&'static str>,
     /// It follows the step if that is true only of a stack alone, and no command can name the other stacks.
     pub caveat: Option<&'static str>,

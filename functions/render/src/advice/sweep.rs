@@ -14,7 +14,7 @@ use ebb_model::{Millis, Request, RunResult, is_stack_name};
 use crate::advice::requests::for_others;
 use crate::advice::{End, Situation, Swept, advise};
 use crate::command::{Command, Ebb, Flag, NextCommand, Verb};
-use crate::leftovers::{Call, call_for_stuck};
+use crate::leftovers::{CallCommands, call_for_stuck};
 
 /// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
 const UNNAMED: &str = "ebb/";
@@ -84,7 +84,7 @@ impl Commands {
         }
     }
 
-    pub fn for_stuck(&self, left: &StuckLeftover) -> Call {
+    pub fn for_stuck(&self, left: &StuckLeftover) -> CallCommands {
         let which = Which { stack: &left.stack, region: &left.region, account: &left.account, location: left.location };
         self.request(which).map(|request| call_for_stuck(left, &self.ebb, &request)).unwrap_or_default()
     }
@@ -234,11 +234,11 @@ mod tests {
         let accounts =
             json!([{"account": "210987654321", "roleArn": ROLE}, {"account": "210987654321", "roleArn": ROLE, "prefix": "team"}]);
         let sweep = sweep(json!({ "accounts": accounts }));
-        let of = |location: Option<usize>| {
+        let result_for = |location: Option<usize>| {
             commands(&sweep, json!({"result": "Partial", "account": "210987654321", "location": location}))
         };
-        assert_eq!(of(Some(1)), [format!("ebb destroy S --stack-region r --state-prefix team --role-arn {ROLE}")]);
-        assert_eq!(of(None), [""; 0]);
+        assert_eq!(result_for(Some(1)), [format!("ebb destroy S --stack-region r --state-prefix team --role-arn {ROLE}")]);
+        assert_eq!(result_for(None), [""; 0]);
     }
 
     #[test]

@@ -20,12 +20,12 @@ fn commands(request: &Value, output: Value) -> Vec<String> {
 
 #[test]
 fn a_held_lock_has_commands_for_the_stack_that_is_locked_and_for_its_holder() {
-    let of = |refusal: &str, locked: Value| {
+    let result_for = |refusal: &str, locked: Value| {
         commands(&json!({"stack": "S"}), json!({"result": "LockHeld", "refusal": refusal, "locked": locked}))[1..].to_vec()
     };
-    assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
-    assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
-    assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
+    assert_eq!(result_for("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
+    assert_eq!(result_for("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
+    assert_eq!(result_for("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
 }
 
 /// The commands for the stack `S` in us-east-1, whose command has found `Api` locked in `region`.
@@ -124,26 +124,26 @@ fn a_comment_with_an_invalid_name_gives_no_command() {
 
 #[test]
 fn no_command_repeats_a_request_that_only_saves() {
-    let of =
+    let result_for =
         |plan: String| commands(&json!({"stack": "S", "plan": plan}), json!({"result": "Refused", "refusal": "PlanNotValid"}));
-    assert_eq!(of(ebb_model::request::saving::plan_that_only_saves()), [""; 0]);
-    assert_eq!(of(ebb_model::run_id("plan", 1)), ["ebb destroy S"]);
+    assert_eq!(result_for(ebb_model::request::saving::plan_that_only_saves()), [""; 0]);
+    assert_eq!(result_for(ebb_model::run_id("plan", 1)), ["ebb destroy S"]);
 }
 
 #[test]
 fn each_teardown_after_the_plan_of_a_locked_stack_waits_for_the_lock() {
-    let of = |request: Value, warning_kinds: Value| {
+    let result_for = |request: Value, warning_kinds: Value| {
         let inputs = json!([{"effect": "To delete the stack", "input": request}]);
         let choices = json!([{"effect": "To also delete it", "set": {"confirmResources": ["Orders"]}}]);
         commands(&request, json!({"result": "DryRun", "nextInputs": inputs, "choices": choices, "warningKinds": warning_kinds}))
     };
     let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
-    assert_eq!(of(json!({"stack": "S"}), json!({})), ["ebb destroy S", "ebb destroy S --confirm-resource Orders"]);
+    assert_eq!(result_for(json!({"stack": "S"}), json!({})), ["ebb destroy S", "ebb destroy S --confirm-resource Orders"]);
     for (request, flag) in
         [(json!({"stack": "S"}), "--lock-wait 1800"), (json!({"stack": "S", "lockWait": 60}), "--lock-wait 60")]
     {
         assert_eq!(
-            of(request, locked.clone()),
+            result_for(request, locked.clone()),
             [format!("ebb destroy S {flag}"), format!("ebb destroy S {flag} --confirm-resource Orders")]
         );
     }
@@ -151,27 +151,27 @@ fn each_teardown_after_the_plan_of_a_locked_stack_waits_for_the_lock() {
 
 #[test]
 fn a_command_for_several_stacks_waits_if_it_names_the_locked_one() {
-    let of = |list: &str, warning_kinds: Value| {
+    let result_for = |list: &str, warning_kinds: Value| {
         let used_by = json!({list: [{"stack": "A", "region": "r"}]});
         let output = json!({"result": "ActiveImports", "region": "r", "usedBy": used_by, "warningKinds": warning_kinds});
         commands(&json!({"stack": "S", "lockWait": 60}), output).join("; ").replace(" --stack-region r", "")
     };
     let locked = json!({"Locked": "the stack is locked by ci@runner:4242"});
-    assert_eq!(of("stacks", locked.clone()), "ebb destroy A; ebb destroy A S --lock-wait 60");
-    assert_eq!(of("together", locked), "ebb destroy A S --lock-wait 60");
-    assert_eq!(of("stacks", json!({})), "ebb destroy A; ebb destroy A S");
+    assert_eq!(result_for("stacks", locked.clone()), "ebb destroy A; ebb destroy A S --lock-wait 60");
+    assert_eq!(result_for("together", locked), "ebb destroy A S --lock-wait 60");
+    assert_eq!(result_for("stacks", json!({})), "ebb destroy A; ebb destroy A S");
 }
 
 #[test]
 fn a_stack_that_only_has_an_equal_name_is_not_the_first_to_go() {
-    let of = |by_name: bool| {
+    let result_for = |by_name: bool| {
         let stacks = json!([{"stack": "Db", "region": "us-east-1", "byName": by_name}]);
         let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Admin"]}}]);
         commands(&json!({"stack": "S"}), json!({"result": "ActiveImports", "usedBy": {"stacks": stacks}, "choices": choices}))
     };
-    assert!(of(false)[0].starts_with("ebb destroy Db"), "{:?}", of(false));
-    assert_eq!(of(true)[0], "ebb destroy S --retain-resource Admin");
-    assert_eq!(of(true).len(), of(false).len());
+    assert!(result_for(false)[0].starts_with("ebb destroy Db"), "{:?}", result_for(false));
+    assert_eq!(result_for(true)[0], "ebb destroy S --retain-resource Admin");
+    assert_eq!(result_for(true).len(), result_for(false).len());
 }
 
 #[test]
@@ -225,16 +225,16 @@ fn a_reader_does_not_repeat_what_only_the_sender_has_decided() {
 
 #[test]
 fn no_command_for_several_stacks_drops_a_flag_of_the_request() {
-    let of = |request: Value, list: &str| {
+    let result_for = |request: Value, list: &str| {
         let used_by = json!({list: [{"stack": "A", "region": "r"}]});
         let found = commands(&request, json!({"result": "ActiveImports", "region": "r", "usedBy": used_by}));
         found.join("; ").replace(" --stack-region r", "")
     };
     let retaining = || json!({"stack": "S", "retainResources": ["Orders"]});
-    assert_eq!(of(json!({"stack": "S"}), "stacks"), "ebb destroy A; ebb destroy A S");
-    assert_eq!(of(retaining(), "stacks"), "ebb destroy A; ebb destroy S --retain-resource Orders");
-    assert_eq!(of(retaining(), "together"), "ebb destroy S --retain-resource Orders --goes-with r/A; ebb destroy A");
-    assert_eq!(of(json!({"stack": "S", "deleteData": true}), "together"), "ebb destroy A S --delete-data");
+    assert_eq!(result_for(json!({"stack": "S"}), "stacks"), "ebb destroy A; ebb destroy A S");
+    assert_eq!(result_for(retaining(), "stacks"), "ebb destroy A; ebb destroy S --retain-resource Orders");
+    assert_eq!(result_for(retaining(), "together"), "ebb destroy S --retain-resource Orders --goes-with r/A; ebb destroy A");
+    assert_eq!(result_for(json!({"stack": "S", "deleteData": true}), "together"), "ebb destroy A S --delete-data");
 }
 
 #[test]
@@ -243,9 +243,9 @@ fn beside_a_lock_a_program_gets_no_input_for_the_stack_alone() {
     let inputs = json!([{"effect": "To continue", "input": {"stack": "S"}}]);
     let output = serde_json::from_value(json!({"result": "Interrupted", "nextInputs": inputs})).unwrap();
     let alone = Request::new("S");
-    let beside_lock = alone.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
+    let among_locked = alone.with_other_locks(&[StackRef { stack: "Api".into(), region: String::new() }]);
     assert_eq!(advise(&Situation::new(&ebb, alone, End::Output(&output))).next_inputs, output.next_inputs);
-    assert_eq!(advise(&Situation::new(&ebb, beside_lock, End::Output(&output))).next_inputs, []);
+    assert_eq!(advise(&Situation::new(&ebb, among_locked, End::Output(&output))).next_inputs, []);
 }
 
 #[test]

@@ -146,7 +146,7 @@ impl Ebb {
     }
 
     fn profile_in(&self, account: &str) -> Vec<String> {
-        flag("--profile", self.profile.as_ref().filter(|_| account == self.home))
+        if account == self.home { flag("--profile", self.profile.as_ref()) } else { Vec::new() }
     }
 }
 

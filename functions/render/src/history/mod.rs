@@ -27,12 +27,14 @@ pub fn add_end(run: &mut HistoryRun, finished: &Finished, detail: &Detail, ended
         Subject::Sweep(sweep) => {
             run.reports = sweep.locations.iter().filter_map(|location| location.report.as_ref()?.html.clone()).collect();
             if !has_failed && !run.dry_run && sweep.own_deletes > 0 && sweep.counts.stuck == 0 {
-                let of = if run.only_leftovers { "the leftovers of " } else { "" };
-                run.summary = format!("deleted {of}{} of {}", sweep.own_deletes, count(sweep.counts.chosen, "stack"));
+                let part = if run.only_leftovers { "the leftovers of " } else { "" };
+                run.summary = format!("deleted {part}{} of {}", sweep.own_deletes, count(sweep.counts.chosen, "stack"));
             }
-            let cause = finished.cause.as_deref().filter(|_| detail.result == RunResult::Partial);
-            let said =
-                cause.or(finished.output.as_deref().filter(|_| sweep.counts.spared + sweep.counts.stuck > 0 && !run.dry_run));
+            let said = match &finished.cause {
+                Some(cause) if detail.result == RunResult::Partial => Some(cause.as_str()),
+                _ if sweep.counts.spared + sweep.counts.stuck > 0 && !run.dry_run => finished.output.as_deref(),
+                _ => None,
+            };
             if let Some(output) = said.and_then(|said| serde_json::from_str::<SweepOutput>(said).ok()) {
                 run.leave_stacks(&output, finished, &guardrails.default_prefix);
             }

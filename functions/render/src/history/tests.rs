@@ -147,11 +147,13 @@ fn others_learn_neither_an_external_id_nor_an_input_that_is_not_valid() {
     let target = json!({"roleArn": "arn:aws:iam::210987654321:role/r", "externalId": "hunter2"});
     let left = json!([{"stack": "Net", "region": "us-east-1", "account": "210987654321", "result": "Blocked"}]);
     let input = json!({"name": "n", "confirm": "n", "target": target, "select": {"names": ["N*"]}});
-    let of_sweep = run("sweep", "x", 1, input, partial(left, json!({"chosen": 1, "blocked": 1})));
-    assert!(of_sweep.stacks[0].place.is_some());
-    for run in
-        [of_sweep, teardown(1, "Partial", json!({ "target": target })), teardown(1, "InvalidRequest", json!({"pin": "hunter2"}))]
-    {
+    let sweep_json = run("sweep", "x", 1, input, partial(left, json!({"chosen": 1, "blocked": 1})));
+    assert!(sweep_json.stacks[0].place.is_some());
+    for run in [
+        sweep_json,
+        teardown(1, "Partial", json!({ "target": target })),
+        teardown(1, "InvalidRequest", json!({"pin": "hunter2"})),
+    ] {
         let run = run.without_external_ids();
         let text = json!(run).to_string();
         assert!(!text.contains("hunter2"), "{text}");
@@ -163,13 +165,13 @@ fn others_learn_neither_an_external_id_nor_an_input_that_is_not_valid() {
 fn a_list_that_is_cut_says_so_and_has_every_running_one() {
     let mut runs = Vec::from_iter((1..=3).map(|at| teardown(at, "Deleted", json!({}))));
     runs.push(teardown(0, "still running", json!({})));
-    let of = |most| {
+    let result_for = |most| {
         let shown =
             History { runs: runs.clone(), ..History::default() }.shown(&HistoryFilter { most, ..HistoryFilter::default() });
         (Vec::from_iter(shown.runs.iter().map(|run| run.ended_at)), shown.more_until)
     };
-    assert_eq!(of(Some(2)), (vec![None, Some(3), Some(2)], Some(1)));
-    assert_eq!(of(Some(3)).1, None);
+    assert_eq!(result_for(Some(2)), (vec![None, Some(3), Some(2)], Some(1)));
+    assert_eq!(result_for(Some(3)).1, None);
 }
 
 #[test]

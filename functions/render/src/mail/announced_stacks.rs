@@ -73,14 +73,14 @@ pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until:
 /// One command can only name stacks of one location and one region.
 fn blocks(stacks: &[Announced]) -> Vec<Vec<&Announced>> {
     let mut all = Vec::new();
-    for of_location in stacks.chunk_by(|one, next| one.account == next.account && one.location == next.location) {
+    for in_location in stacks.chunk_by(|one, next| one.account == next.account && one.location == next.location) {
         // The sweep's own groups also join stacks that only share a resource.
         let mut ties: Vec<Vec<usize>> = Vec::new();
-        for Announced { chosen, .. } in of_location {
-            ties.push(chosen.after.iter().chain(&chosen.goes_with).copied().filter(|n| *n < of_location.len()).collect());
+        for Announced { chosen, .. } in in_location {
+            ties.push(chosen.after.iter().chain(&chosen.goes_with).copied().filter(|n| *n < in_location.len()).collect());
         }
         let mut blocks: BTreeMap<(&str, usize), Vec<&Announced>> = BTreeMap::new();
-        for (one, group) in of_location.iter().zip(stack_order::groups(&ties)) {
+        for (one, group) in in_location.iter().zip(stack_order::groups(&ties)) {
             blocks.entry((one.chosen.region.as_str(), group)).or_default().push(one);
         }
         let mut blocks: Vec<Vec<&Announced>> = blocks.into_values().collect();

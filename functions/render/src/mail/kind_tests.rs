@@ -123,11 +123,11 @@ fn only_a_warning_that_is_a_matter_of_course_leaves_a_mail_routine() {
         ("General", "attention"),
         ("OfNewerRelease", "attention"),
     ] {
-        let of_teardown = json!({"result": "Deleted", "warnings": ["beware"], "kindsOfWarnings": [warning]});
-        assert_eq!(kind(&teardown(&of_teardown)), expected, "{warning}");
+        let teardown_json = json!({"result": "Deleted", "warnings": ["beware"], "kindsOfWarnings": [warning]});
+        assert_eq!(kind(&teardown(&teardown_json)), expected, "{warning}");
         let group = json!({"kind": warning, "text": "beware", "stacks": [], "count": 0});
-        let of_sweep = json!({"result": "NothingToDo", "warnings": ["beware"], "warningGroups": [group]});
-        assert_eq!(kind(&sweep(&of_sweep)), expected, "{warning}");
+        let sweep_json = json!({"result": "NothingToDo", "warnings": ["beware"], "warningGroups": [group]});
+        assert_eq!(kind(&sweep(&sweep_json)), expected, "{warning}");
     }
 }
 

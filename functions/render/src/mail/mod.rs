@@ -117,7 +117,7 @@ pub fn notification(finished: &Finished, app: &str) -> Option<Notification> {
     notification_with(finished, app, &Known::default())
 }
 
-/// What the app knows besides the execution.
+/// What the app knows apart from the execution.
 #[derive(Clone, Debug, Default)]
 pub struct Known {
     pub defaults: Option<Defaults>,
@@ -185,7 +185,8 @@ impl Detail {
     pub fn report(&self) -> Option<&str> {
         let files = match &self.subject {
             Subject::Teardown(teardown) => &teardown.report,
-            Subject::Sweep(sweep) => &sweep.locations.first().filter(|_| sweep.locations.len() == 1)?.report,
+            Subject::Sweep(sweep) if sweep.locations.len() == 1 => &sweep.locations[0].report,
+            Subject::Sweep(_) => return None,
         };
         files.as_ref()?.html.as_deref()
     }

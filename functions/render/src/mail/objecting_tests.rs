@@ -30,15 +30,15 @@ fn event(machine: &str, input: &Value, output: &Value) -> Value {
 #[test]
 fn an_event_says_what_its_output_says() {
     let mut output = json!({"result": "NothingToDo", "warnings": ["one"], "more": {"warnings": 2}, "stillInAws": {"table": 1}});
-    let of_sweep = event("sweep", &json!({"request": {"name": "tidy", "onlyLeftovers": true}}), &output);
+    let sweep_json = event("sweep", &json!({"request": {"name": "tidy", "onlyLeftovers": true}}), &output);
     output["saving"] = json!({"problems": ["the stack has no resource and no leftover with the name Oders"]});
-    let of_teardown = event("teardown", &json!({"stack": "Shop", "ifExists": true, "retainResources": ["Oders"]}), &output);
+    let teardown_json = event("teardown", &json!({"stack": "Shop", "ifExists": true, "retainResources": ["Oders"]}), &output);
     for field in ["warnings", "stillInAws"] {
-        assert_eq!((&of_sweep[field], &of_teardown[field]), (&output[field], &output[field]));
+        assert_eq!((&sweep_json[field], &teardown_json[field]), (&output[field], &output[field]));
     }
-    assert!(of_sweep["moreWarnings"] == 2 && of_teardown["moreWarnings"] == 2);
-    assert_eq!(of_teardown["saving"], output["saving"]);
-    assert_eq!((&of_sweep["onlyLeftovers"], &of_teardown["onlyLeftovers"]), (&json!(true), &Value::Null));
+    assert!(sweep_json["moreWarnings"] == 2 && teardown_json["moreWarnings"] == 2);
+    assert_eq!(teardown_json["saving"], output["saving"]);
+    assert_eq!((&sweep_json["onlyLeftovers"], &teardown_json["onlyLeftovers"]), (&json!(true), &Value::Null));
 }
 
 /// Both accounts have so many stacks, with the same names.

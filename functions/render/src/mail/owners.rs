@@ -26,9 +26,12 @@ mod tests {
 
     #[test]
     fn one_owner_is_a_string_several_are_an_array_and_none_is_left_out() {
-        let of = |owners: &[&str]| attributes(&owners.iter().map(|owner| (*owner).to_owned()).collect::<Vec<_>>());
-        assert_eq!((of(&[]), of(&["", " "])), (None, None));
-        assert_eq!(of(&["jo", "jo"]), Some(json!({"owner": {"DataType": "String", "StringValue": "jo"}})));
-        assert_eq!(of(&["jo", "a\""]), Some(json!({"owner": {"DataType": "String.Array", "StringValue": r#"["a\"","jo"]"#}})));
+        let result_for = |owners: &[&str]| attributes(&owners.iter().map(|owner| (*owner).to_owned()).collect::<Vec<_>>());
+        assert_eq!((result_for(&[]), result_for(&["", " "])), (None, None));
+        assert_eq!(result_for(&["jo", "jo"]), Some(json!({"owner": {"DataType": "String", "StringValue": "jo"}})));
+        assert_eq!(
+            result_for(&["jo", "a\""]),
+            Some(json!({"owner": {"DataType": "String.Array", "StringValue": r#"["a\"","jo"]"#}}))
+        );
     }
 }

@@ -4,7 +4,7 @@ use ebb_model::text;
 
 /// SNS takes a subject of less than 100 characters (`Publish` in its API reference).
 pub(crate) const MAX_SUBJECT: usize = 99;
-/// So much of the beginning is left beside a very long end.
+/// So much of the beginning is left if the end is very long.
 const LEAST_ABOUT: usize = 16;
 
 /// `about: end`. Long names are cut, so that the end fits.

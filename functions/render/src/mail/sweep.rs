@@ -90,7 +90,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     let more_warnings = output.more.get("warnings").copied();
     let only_leftovers = is_of_leftovers(request(input));
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
-    let only_report = reports.pop().filter(|_| reports.is_empty());
+    let only_report = if reports.len() == 1 { reports.pop() } else { None };
     let own_deletes = output.finer_counts.own_deletes(&counts);
     let detail = SweepDetail {
         sweep_id,
@@ -195,7 +195,10 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, ve
 
 fn stack_line(StackLine { words, stack, .. }: &StackLine) -> String {
     let account = if stack.account.is_empty() { String::new() } else { format!(" of account {}", stack.account) };
-    let url = stack.url.as_ref().filter(|_| !stack.is_done()).map(|url| format!("\n    {url}")).unwrap_or_default();
+    let url = match &stack.url {
+        Some(url) if !stack.is_done() => format!("\n    {url}"),
+        _ => String::new(),
+    };
     format!("{} in {}{account}{}: {words}{url}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()))
 }
 

@@ -200,9 +200,9 @@ fn a_dry_run_that_was_stopped_changed_nothing() {
     let mut dry_run = request();
     dry_run["dryRun"] = true.into();
     let wrapped = json!({"requestedBy": "210987654321", "request": dry_run});
-    let of_sweep = json!({"name": "old", "dryRun": true});
+    let sweep_json = json!({"name": "old", "dryRun": true});
     for (machine, input, id) in
-        [("teardown", &dry_run, "runId"), ("teardown", &wrapped, "runId"), ("sweep", &of_sweep, "sweepId")]
+        [("teardown", &dry_run, "runId"), ("teardown", &wrapped, "runId"), ("sweep", &sweep_json, "sweepId")]
     {
         for (status, how) in [("ABORTED", "was stopped"), ("TIMED_OUT", "took longer than its state machine allows")] {
             let detail = detail(&finished(machine, status, input.clone()));
@@ -372,12 +372,12 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
 #[test]
 fn a_mail_offers_no_command_for_a_stack_that_the_sender_may_not_mean() {
     let cause = Some(json!({"result": "Refused", "refusal": "Paused"}).to_string());
-    let of = |sender: &str| {
+    let result_for = |sender: &str| {
         let input = json!({"requestedBy": sender, "request": {"stack": "S", "confirm": "S"}});
         notify(&Finished { cause: cause.clone(), ..finished("teardown", "FAILED", input) }).text
     };
-    assert!(of("123456789012").contains("\n  ebb destroy S --account 123456789012 --region us-east-1\n"));
-    assert!(!of("210987654321").contains("ebb destroy"));
+    assert!(result_for("123456789012").contains("\n  ebb destroy S --account 123456789012 --region us-east-1\n"));
+    assert!(!result_for("210987654321").contains("ebb destroy"));
 }
 
 #[test]

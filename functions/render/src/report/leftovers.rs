@@ -76,7 +76,9 @@ pub(super) fn still_in_aws(record: &RunRecord, run_result: RunResult) -> Vec<Lef
             );
         }
         // Such as the name of a final snapshot.
-        if let Some(note) = row.message.as_deref().filter(|_| row.status == Status::Deleted) {
+        if row.status == Status::Deleted
+            && let Some(note) = row.message.as_deref()
+        {
             add("note", text::display(note), None);
         }
     }
@@ -132,8 +134,8 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
             command: None,
         })
     });
-    let of_others = record.traces.log_groups.iter().filter(|(_, group)| group.fate(record) == LogFate::OtherStack);
-    let of_others = of_others.map(|(name, group)| Leftover {
+    let other_groups = record.traces.log_groups.iter().filter(|(_, group)| group.fate(record) == LogFate::OtherStack);
+    let other_groups = other_groups.map(|(name, group)| Leftover {
         kind: "logGroup",
         id: text::display(&group.of),
         resource_type: LOG_GROUP.into(),
@@ -141,7 +143,7 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
         what: "another stack records this log group, so it stays".into(),
         command: None,
     });
-    listed.chain(of_others).collect()
+    listed.chain(other_groups).collect()
 }
 
 /// Only for an id that is safe to paste into a shell.

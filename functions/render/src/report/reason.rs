@@ -8,7 +8,7 @@ use ebb_model::{Code, Preflight, Reason, Remedy, Run};
 
 /// The last code and message of a resource. Before its first delete, those of the preflight check.
 pub fn reason(row: &ResourceRecord) -> (Option<&str>, Option<&str>) {
-    let (code, message) = found(row).filter(|_| row.status == Status::Waiting).unzip();
+    let (code, message) = if row.status == Status::Waiting { found(row).unzip() } else { (None, None) };
     (row.reason.as_ref().map(Reason::name).or(code), row.message.as_deref().or(message))
 }
 

@@ -65,7 +65,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         _ => None,
     });
     let time = |at: Millis| Some(at).filter(|at| *at > 0);
-    let (started_at, ended_at) = (time(row.started_at), time(row.ended_at).filter(|_| row.status.is_settled()));
+    let (started_at, ended_at) = (time(row.started_at), if row.status.is_settled() { time(row.ended_at) } else { None });
     ResourceReport {
         id: text::display(id),
         construct_path: row.construct_path.as_deref().map(text::display),
@@ -75,7 +75,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         already: row.already,
         code: code.map(text::display),
         reason: message,
-        next_step: advice(row, &record.run).filter(|_| row.status != Status::Deleted),
+        next_step: if row.status != Status::Deleted { advice(row, &record.run) } else { None },
         waited_for: row.waited_for.as_deref().map(text::display),
         started_at,
         ended_at,

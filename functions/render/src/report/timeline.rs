@@ -123,7 +123,8 @@ impl Scale {
         let ends = report.resources.iter().filter_map(|row| row.ended_at);
         let running = report.resources.iter().any(|row| row.started_at.is_some() && row.ended_at.is_none());
         let from = report.started_at;
-        let to = ends.max().filter(|_| !running).unwrap_or(report.ended_at).max(from + 1);
+        let last_end = if running { None } else { ends.max() };
+        let to = last_end.unwrap_or(report.ended_at).max(from + 1);
         let seconds = (to - from) / 1000;
         let step = STEPS.into_iter().find(|step| seconds / step < MAX_MARKS).unwrap_or(seconds.div_ceil(MAX_MARKS));
         Scale { from, to, step }

@@ -47,9 +47,9 @@ impl Restore<'_> {
             deployed.push(self.check_of(ways, Check::Deployed, &[]));
         }
         let mut deployments = Vec::new();
-        for of_region in self.by_region() {
-            let names = Vec::from_iter(of_region.iter().map(|ways| ways.stack.clone()));
-            let deployment = self.ebb.cdkd_deploy(&names, of_region[0]);
+        for in_region in self.by_region() {
+            let names = Vec::from_iter(in_region.iter().map(|ways| ways.stack.clone()));
+            let deployment = self.ebb.cdkd_deploy(&names, in_region[0]);
             let mut advice = Vec::from_iter(self.coming().iter().filter_map(|ways| names_in_the_way(ways)));
             advice.extend([NO_REPLACEMENT.to_owned(), format!("{GUIDE} says what helps instead.")]);
             deployments.push(format!("{deployment}{context} ||\n    stop {}", quoted_all(&advice, " \\\n      ", 1)));
@@ -148,7 +148,7 @@ impl Restore<'_> {
         let digest = [self.digest()];
         let is_current = Verb::Restore.alone().names(self.names).flags([Flag::Check(Check::Steps, &digest)]);
         let mut lines = vec![self.ebb.write_at(is_current, self.place), "for_each_stack check_app".to_owned()];
-        let mut of_logs = Vec::new();
+        let mut log_checks = Vec::new();
         for ways in self.coming() {
             for logs in ways.old_logs.iter().chain(&ways.held_logs) {
                 let found = self.ebb.find_old_logs(logs, ways);
@@ -160,15 +160,15 @@ impl Restore<'_> {
                         "End that, and write a new script. Or rename the function in the app, and remove this check.".to_owned(),
                     ],
                 };
-                of_logs.push(format!("groups=$({})", found.command));
-                of_logs.push(format!("case $groups in *{}*)", found.quoted_arn));
-                of_logs.push(format!("  in_the_way=yes; printf '%s\\n' {} ;;", quoted_all(&words, " \\\n        ", 1)));
-                of_logs.push("esac".to_owned());
+                log_checks.push(format!("groups=$({})", found.command));
+                log_checks.push(format!("case $groups in *{}*)", found.quoted_arn));
+                log_checks.push(format!("  in_the_way=yes; printf '%s\\n' {} ;;", quoted_all(&words, " \\\n        ", 1)));
+                log_checks.push("esac".to_owned());
             }
         }
-        if !of_logs.is_empty() {
+        if !log_checks.is_empty() {
             lines.push("in_the_way=".to_owned());
-            lines.extend(of_logs);
+            lines.extend(log_checks);
             lines.push(
                 r#"[ -z "$in_the_way" ] || stop 'Nothing was changed. Run this script again when these names are free.'"#
                     .to_owned(),

@@ -169,8 +169,8 @@ fn an_import_is_missing_until_the_state_records_that_very_resource() {
     let role = BTreeMap::from([("Orders?".to_owned(), "shop-orders".to_owned())]);
     assert_eq!(missing_imports(Some(&shop()), &role), Ok(wanted.clone()));
     assert_eq!(missing_imports(Some(&without_data("Shop-Data")), &role), Ok(BTreeMap::new()), "a sweep has deleted it");
-    let of_older_installation = WaysBack { for_restore: None, ..shop() };
-    assert_eq!(missing_imports(Some(&of_older_installation), &wanted), Ok(wanted));
+    let older_ways = WaysBack { for_restore: None, ..shop() };
+    assert_eq!(missing_imports(Some(&older_ways), &wanted), Ok(wanted));
 }
 
 #[test]

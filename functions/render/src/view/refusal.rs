@@ -106,8 +106,8 @@ fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
     for uses in used_by.used.chunk_by(|one, other| one.by == other.by) {
         let mut parts = Vec::new();
         for (is_export, most) in [(false, MAX_RESOURCES), (true, MAX_EXPORTS)] {
-            let of_sort = uses.iter().filter(|used| used.is_export == is_export);
-            let names: Vec<String> = of_sort.map(|used| name(used, stack, output)).collect();
+            let same_sort = uses.iter().filter(|used| used.is_export == is_export);
+            let names: Vec<String> = same_sort.map(|used| name(used, stack, output)).collect();
             if !names.is_empty() {
                 parts.push(text::first(&names, most, ", "));
             }

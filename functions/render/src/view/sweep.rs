@@ -248,8 +248,8 @@ impl Problems<'_> {
     }
 
     fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine, length: Length) -> Problem {
-        let why = stack.gist.clone().filter(|_| length == Length::Mail).or_else(|| stack.why_left());
-        let commands = self.commands.filter(|_| *outcome != Outcome::StaysOnPurpose);
+        let why = if length == Length::Mail && stack.gist.is_some() { stack.gist.clone() } else { stack.why_left() };
+        let commands = if *outcome != Outcome::StaysOnPurpose { self.commands } else { None };
         Problem {
             details: why.iter().map(|why| said(why)).chain(self.needed_by(stack)).collect(),
             commands: commands.map(|commands| commands.for_stack(stack)).unwrap_or_default(),

@@ -8,7 +8,7 @@ use ebb_engine::outcome::NeededBy;
 use ebb_engine::stack_order::named;
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_model::cause::refusal::User;
-use ebb_model::{Options, Result, Run, RunError, StackRef};
+use ebb_model::{Result, RunError, StackRef};
 use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
 use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::try_at_once;
@@ -49,7 +49,7 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     let prefixes = Prefixes { bucket: at.bucket, index: at.index, key: &key, ignored: &at.guardrails.ignored_prefixes };
     let mut states = prefixes.states(|_| false).await?;
     states.states.retain(|(prefix, _)| *prefix == key.prefix);
-    states.journals.retain(|path| from_journal::stack_at(path).is_some_and(|of| of.prefix == key.prefix));
+    states.journals.retain(|path| from_journal::stack_at(path).is_some_and(|stack_key| stack_key.prefix == key.prefix));
     let (mut found, mut open) = (Vec::<NamedStack>::new(), BTreeSet::from([key.stack_ref()]));
     while !open.is_empty() {
         if found.len() + open.len() > MOST_STACKS {
@@ -64,7 +64,7 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
 
 async fn users_of(at: Neighbourhood<'_>, stack: StackRef, states: &AllStates) -> Result<NamedStack> {
     let mut run = at.run.location().dry_run(&stack.stack, &stack.region);
-run.options.remove_protection = at.run.options.remove_protection;
+    run.options.remove_protection = at.run.options.remove_protection;
     let at = Neighbourhood { run: &run, ..at };
     let ties = match Box::pin(tree(at, at.guardrails, true)).await? {
         Some(survey) => ties_to(at, &survey, states).await?,

@@ -128,8 +128,8 @@ async fn ask_users(at: Neighbourhood<'_>, mut users: Vec<User>) -> Vec<Asked> {
 /// The advised command has none of the request's options.
 async fn ask(at: Neighbourhood<'_>, user: User, reach: Reach) -> Asked {
     let mut location = at.run.location();
-location.prefix = user.prefix.clone().unwrap_or(location.prefix);
-let run = location.dry_run(&user.stack, if user.region.is_empty() { &at.run.region } else { &user.region });
+    location.prefix = user.prefix.clone().unwrap_or(location.prefix);
+    let run = location.dry_run(&user.stack, if user.region.is_empty() { &at.run.region } else { &user.region });
     let (refusal, is_in_one_region) = tokio::join!(refusal_of(at, &run, reach), is_in_one_region(at, &run.prefix, &run.stack));
     Asked { user: User { is_in_one_region, ..user }, refusal }
 }

@@ -1,17 +1,15 @@
 //! Tells what a run leaves: writes the list of leftovers if the run does not delete the stack's state, and makes the warnings.
 
-use ebb_store::marks;
-use ebb_engine::marks::changes;
 use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun, push_warning};
 use ebb_engine::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
+use ebb_engine::marks::changes;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::request::label;
 use ebb_model::{Bucket, Caution, Clock, RequestOption, text};
 use ebb_store::bucket::retry::retry_while;
 use ebb_store::cdkd::state_file;
-use ebb_store::leftovers;
 use ebb_store::leftovers::{adoptable, saved_rows};
-use ebb_store::marks::retained;
+use ebb_store::{leftovers, marks};
 
 const MAX_NAMED: usize = 3;
 const NOT_PUT_BACK: &str = "retained.json may lack what stays, so the next deployment may not know of it";

@@ -1,13 +1,11 @@
 //! Deletes the answers of custom resources' handlers after every run, because they can contain secrets. So can the signals of wait
 //! conditions.
 
-use ebb_model::ResourceId;
 use ebb_catalog::is_custom_resource;
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::cdkd::state::wait_signals;
-use ebb_model::id::nesting;
 use ebb_model::provider::response_keys;
-use ebb_model::{Bucket, When, text};
+use ebb_model::{Bucket, ResourceId, When, text};
 use ebb_store::purge;
 
 /// Deletes the answers of all custom resources whose delete this run has started, and their old versions. Returns warnings.

@@ -97,8 +97,9 @@ impl<'a> ExecutionListing<'a> {
             if position.at < self.since || self.after.is_some_and(|after| position >= *after) {
                 continue;
             }
-            self.failed_stacks
-                .extend(NameInSweep::parse(&listed.name).filter(|_| listed.failed).map(|name| name.stack.to_owned()));
+            if listed.failed {
+                self.failed_stacks.extend(NameInSweep::parse(&listed.name).map(|name| name.stack.to_owned()));
+            }
             self.waiting.insert(position, listed);
         }
         Ok(())

@@ -37,12 +37,18 @@ async fn matters(
         }));
     }
     let has_succeeded = listed.ended_at.is_some() && !listed.failed;
-    let Some(name) = NameInSweep::parse(&listed.name).filter(|_| has_succeeded) else { return Ok(true) };
+    if !has_succeeded {
+        return Ok(true);
+    }
+    let Some(name) = NameInSweep::parse(&listed.name) else { return Ok(true) };
     if filter.may_show_success(&listed.execution, listed.started_at, &name) || listing.has_failure_of(&name) {
         return Ok(true);
     }
     // The name has no owner, but the output of the sweep has those of all its stacks.
-    let Some((search, sweep)) = search.zip(listing.sweep_of(&name)).filter(|_| !filter.failed) else { return Ok(false) };
+    if filter.failed {
+        return Ok(false);
+    }
+    let Some((search, sweep)) = search.zip(listing.sweep_of(&name)) else { return Ok(false) };
     if sweep.ended_at.is_none() {
         return Ok(true);
     }

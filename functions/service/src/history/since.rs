@@ -45,12 +45,17 @@ pub(super) async fn close_failures(runs: &mut [HistoryRun], reach: Reach, deps: 
 }
 
 fn open_places(run: &HistoryRun) -> Vec<Place> {
-    let of_sweep = run.stacks.iter().filter(|left| left.attention == Attention::Open).filter_map(|left| left.place.clone());
-    of_sweep.chain(run.place().filter(|_| run.stack.is_some() && run.is_open())).collect()
+    let places_of_stacks =
+        run.stacks.iter().filter(|left| left.attention == Attention::Open).filter_map(|left| left.place.clone());
+    let own = if run.stack.is_some() && run.is_open() { run.place() } else { None };
+    places_of_stacks.chain(own).collect()
 }
 
 async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
-    if let Some(stack) = run.stack.clone().filter(|_| run.is_open() && run.place().as_ref() == Some(place)) {
+    if run.is_open()
+        && run.place().as_ref() == Some(place)
+        && let Some(stack) = run.stack.clone()
+    {
         run.attention = Some(today.attention(&stack, run).await);
         run.is_other_deployed = run.is_open() && today.is_other_deployed(run).await;
         if run.result == Some(RunResult::LockHeld) && run.is_open() && !is_locked(run, today) {

@@ -16,8 +16,8 @@ use crate::overview::site::Site;
 
 /// The open calls of all sweeps.
 pub async fn open(site: &Site, deps: &OverviewDeps) -> Result<Vec<StuckLeftover>> {
-    let (of_stacks, of_leftovers) = tokio::try_join!(called(site, false), called(site, true))?;
-    open_among(&(&of_stacks | &of_leftovers), site, deps).await
+    let (stack_calls, leftover_calls) = tokio::try_join!(called(site, false), called(site, true))?;
+    open_among(&(&stack_calls | &leftover_calls), site, deps).await
 }
 
 pub(crate) async fn open_among(stacks: &BTreeSet<StackRef>, site: &Site, deps: &OverviewDeps) -> Result<Vec<StuckLeftover>> {

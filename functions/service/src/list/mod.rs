@@ -107,7 +107,7 @@ pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDe
             may_hide_protection: facts.is_some_and(|facts| facts.may_hide_protection && facts.resources > 0)
                 && stored.protection(&stack).is_none(),
             // The notice of another sweep can outlast the keep.
-            stays_with: needed.remove(&stack).filter(|_| !matches!(next, Next::Announced { .. })),
+            stays_with: if matches!(next, Next::Announced { .. }) { None } else { needed.remove(&stack) },
             next: Some(next),
             deleting: running.iter().find(|teardown| teardown.is_of(&stack)).map(Teardown::deleting),
             last_teardown,

@@ -30,7 +30,10 @@ impl SinceNotice {
         site: &Site,
         deps: &OverviewDeps,
     ) -> SinceNotice {
-        let Some(until) = sweep.notice_until.filter(|_| !sweep.is_of_leftovers()) else { return SinceNotice::default() };
+        if sweep.is_of_leftovers() {
+            return SinceNotice::default();
+        }
+        let Some(until) = sweep.notice_until else { return SinceNotice::default() };
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         let now = StacksNow { bucket: &*site.bucket, place: &site.place(), trees: &stored.trees, files: &stored.runs };
         let (mut pushed, mut in_use) = (BTreeSet::new(), BTreeMap::new());

@@ -4,19 +4,18 @@
 //! teardown of `Prod` retains the secret as the password of that database. Now each would stay for the other. But a secret that no
 //! one uses does not retain its database, so the database is deleted first.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::Node;
 use ebb_engine::leftovers::Entry;
 use ebb_engine::leftovers::all_lists::AllLists;
 use ebb_engine::marks::holder::{Holder, HolderKind};
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Claims;
 use ebb_engine::record::same::{Known, Sameness};
 use ebb_model::{Bucket, Result, Run, StackKey};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::marks;
-use ebb_store::marks::retained;
 
 use crate::neighbours::may_overlap;
 

@@ -4,16 +4,15 @@
 //! For example, the database of a preview uses the key `alias/shared` of the stack `Keys`, and leaves a final snapshot. The
 //! preview's teardown adds the snapshot to the mark of that alias. A teardown of `Keys` then retains the key.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeMap;
 
 use ebb_engine::marks::holder::{Gone, Holder, Mark};
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::{Marked, MarkedNeed, key_marks, key_of, warn_of_overridden};
 use ebb_engine::retention::needs;
 use ebb_engine::{Graph, Node, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Clock, Result, Row, Run};
-use ebb_store::marks::retained;
 use ebb_store::{marks, try_at_once};
 
 use crate::marks::{foreign_aliases, observed_keys};

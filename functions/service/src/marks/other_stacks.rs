@@ -4,18 +4,17 @@
 //! A stack whose state or list cannot be read is marked as a whole. After the repair, each run for that stack first works out
 //! what the leftovers need of it. That dependency ends when its leftover leaves the list.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::leftovers::{Entry, List, Lives};
 use ebb_engine::log_groups::retained::retained_logs_to_mark;
 use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::needs_inside;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Outside;
 use ebb_engine::{Graph, Node, RunRecord, waves};
 use ebb_model::{Layout, Result, Run, StackKey, StateDoc};
 use ebb_store::leftovers::saved_rows;
-use ebb_store::marks::retained;
 use ebb_store::{IndexedState, marks, try_at_once};
 
 use crate::neighbours::{Neighbourhood, Others};

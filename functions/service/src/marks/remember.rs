@@ -7,17 +7,16 @@
 //! Marks are also written when another stack takes data over, as after a rename, and for the leftovers that stayed with one that
 //! a stack has adopted. A dependency between two other deployed stacks gets no mark.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::marks::key_name;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::DataKeys;
 use ebb_engine::retention::causes::retained_elsewhere;
 use ebb_engine::waves::{adopted_needs, with_all_survivors};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Caution, Result, RunResult, WarningKind, text};
-use ebb_store::marks::retained;
 use ebb_store::{marks, try_at_once};
 
 use crate::marks::other_stacks;

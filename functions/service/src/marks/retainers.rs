@@ -1,7 +1,7 @@
 //! Reads which data of a teardown other stacks have retained. [`Retainers`] decides, and its module has an example.
 
-use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::Node;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::NeighbourVerdict;
 use ebb_engine::record::same::Known;
 use ebb_engine::retention::causes::retained_elsewhere::{Retainers, data_to_judge, emptied_to_judge};

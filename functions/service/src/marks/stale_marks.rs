@@ -5,16 +5,15 @@
 //! wave finds the table gone. The planner removes it from the mark, and the run begins again, which is safe because nothing is
 //! deleted yet. This time it deletes the key. A choice ends in the same way, if AWS dates the resource after it.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::{key_marks, some_to_ask};
 use ebb_engine::record::Existence;
 use ebb_engine::{Fate, Graph, Node, ResourceRecord, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_model::{Bucket, Clock, Code, Result};
-use ebb_store::marks::retained;
 use ebb_store::{marks, try_at_once};
 
 /// A run checks at most this many marked resources, and this many marks of each, because the paths of the marks have to fit into
@@ -74,11 +73,11 @@ pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 
 fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     // Ask only in the first wave. A dry run removes no holder that is gone, so it would find that again after each restart.
-    for task in tasks.iter_mut().filter(|task| record.wave == 1 && task.mode == TaskMode::CheckRetained) {
+    for task in tasks.iter_mut().filter(|task| record.wave == 1 && task.retained_check().is_some()) {
         let is_chosen = |node: &Node| node.fate.is_retained_by_request() && record.traces.marked.contains(&node.id);
         let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted() || is_chosen(node);
         if let Some(node) = graph.nodes().iter().find(|node| node.id == task.id && may_be_marked(node)) {
-            task.marks = paths(record, graph, node).into_iter().take(MOST_MARKS).collect();
+            set_marks(task, paths(record, graph, node).into_iter().take(MOST_MARKS).collect());
         }
     }
 }
@@ -88,15 +87,20 @@ fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     let is_retained =
         |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);
-    let asking =
-        tasks.iter_mut().filter(|task| record.step == 1 && task.mode == TaskMode::CheckRetained && is_retained(&task.id));
+    let asking = tasks.iter_mut().filter(|task| record.step == 1 && task.retained_check().is_some() && is_retained(&task.id));
     let marked = asking.filter_map(|task| {
         let paths = paths(record, graph, graph.nodes().iter().find(|node| node.id == task.id)?).into_iter();
         let paths: Vec<String> = paths.filter(|path| record.traces.listed.marks.contains(path)).take(MOST_MARKS).collect();
         (!paths.is_empty()).then_some((task, paths))
     });
     for (task, paths) in some_to_ask(marked.collect(), MOST_RESOURCES, &record.run, |(task, _)| &task.id) {
-        task.marks = paths;
+        set_marks(task, paths);
+    }
+}
+
+fn set_marks(task: &mut Task, paths: Vec<String>) {
+    if let TaskMode::CheckRetained(check) = &mut task.mode {
+        check.marks = paths;
     }
 }
 

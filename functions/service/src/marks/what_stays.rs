@@ -1,17 +1,15 @@
 //! Writes the marks and the saved rows of all that a run leaves in AWS.
 
-use ebb_store::marks;
-use ebb_engine::marks::changes;
 use ebb_engine::leftovers::rows_to_save::{copy_holders, rows_to_save};
 use ebb_engine::leftovers::{Candidate, Treatment};
-use ebb_engine::marks::orphaned_data;
+use ebb_engine::marks::{changes, orphaned_data};
 use ebb_engine::orphans::Records;
 use ebb_engine::retention::needs::{orphan_key_holders, other_copy_holders, outside_key_holders, own_keys};
 use ebb_engine::{Graph, ResourceRecord, RunRecord, orphans};
 use ebb_model::{Caution, Result, RunError};
 use ebb_store::cdkd::stack_history;
 use ebb_store::leftovers::{adoptable, saved_rows};
-use ebb_store::marks::retained;
+use ebb_store::marks;
 use ebb_store::record::reconcile::Files;
 
 use crate::marks::kms_keys::KeyHolders;

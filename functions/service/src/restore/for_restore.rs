@@ -1,10 +1,10 @@
 //! What only `ebb restore` needs to know. It costs several reads, which a list of leftovers does without.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::leftovers::{Entry, Kind, List, Lives, Sort};
 use ebb_engine::marks::holder::Holder;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::migrate;
 use ebb_engine::restore::last_life::LastLife;
 use ebb_engine::restore::since::Since;
@@ -13,7 +13,6 @@ use ebb_model::{Bucket, Result, Run, text};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::leftovers::saved_rows;
 use ebb_store::marks;
-use ebb_store::marks::retained;
 
 const ID_LENGTH: usize = 12;
 
@@ -76,7 +75,9 @@ fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> 
 
 async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
     let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| MarkPaths::in_run(run).resource(node)));
-    marks.extend(left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| MarkPaths::in_stack(&run.key()).leftover(entry)));
+    marks.extend(
+        left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| MarkPaths::in_stack(&run.key()).leftover(entry)),
+    );
     let mut savings = BTreeMap::new();
     for mark in marks {
         let holders = marks::holders(bucket, &mark).await?;

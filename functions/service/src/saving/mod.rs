@@ -2,11 +2,10 @@
 
 pub(crate) mod undo;
 
-use ebb_model::StackKey;
 use ebb_api::saving::{RetainAnswer, RetainRequest};
 use ebb_engine::saving::Among;
 use ebb_model::request::saving::Saving;
-use ebb_model::{Result, Run, RunError, RunResult, run_id};
+use ebb_model::{Result, Run, RunError, RunResult, StackKey, run_id};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::saving::{self, Wish};
 
@@ -22,7 +21,7 @@ pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result
         // It dates the choice.
         run_id: run_id(SESSION, deps.services.clock.now()),
         retain_resources: request.resources.clone(),
-..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
+        ..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
     };
     let run = match saving::with_region(&*place.bucket, &run).await {
         Ok(run) => run,

@@ -1,8 +1,7 @@
 //! `undo-retain`: lets the template decide about saved data again. It deletes nothing.
 
-use ebb_model::StackKey;
 use ebb_api::saving::{UndoAnswer, UndoRequest};
-use ebb_model::{Bucket, Result, Run, RunResult};
+use ebb_model::{Bucket, Result, Run, RunResult, StackKey};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::saving;
 
@@ -18,7 +17,7 @@ pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<Und
     let place = OpenPlace::open(&request.place, region, "undo-retain", &deps.services, &deps.guardrails).await?;
     let run = Run {
         retain_resources: request.resources.clone(),
-..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
+        ..Run::for_stack(StackKey::new(&place.prefix, &request.stack, region.unwrap_or_default()))
     };
     match undo_in(&*place.bucket, &run, request.agreed.as_deref(), deps).await {
         Err(wrong) if matches!(wrong.run_result, RunResult::StackNotFound | RunResult::InvalidRequest) => {

@@ -1,6 +1,5 @@
 //! Finds the stacks that use a stack, also through others. It asks no guardrail, so it also answers for a kept or protected stack.
 
-use ebb_model::request::run::StateLocation;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::neighbours::Tie;
@@ -9,6 +8,7 @@ use ebb_engine::stack_order::{Edge, Reach};
 use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::waiting::recorded_reads;
 use ebb_engine::{Graph, Node};
+use ebb_model::request::run::StateLocation;
 use ebb_model::{Result, Run, RunResult, StateDoc};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::prefixes::{AllStates, Prefixes};

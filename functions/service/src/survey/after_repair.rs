@@ -4,10 +4,10 @@
 //! the password is in there, so it marks the whole stack `Secrets` as unread. After the repair, each run for `Secrets` sees that mark,
 //! and works out what the preview's leftovers need, as a sweep of leftovers would.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_engine::marks::holder::Holder;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::waves::with_all_survivors;
 use ebb_model::request::OnlyLeftovers;
 use ebb_model::{Options, Result, Run, RunError, RunResult, StackKey};

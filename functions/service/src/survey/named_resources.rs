@@ -1,14 +1,13 @@
 //! Checks that the stack has the resources that `retainResources` and `confirmResources` name. A misspelt ID that is ignored can
 //! cost a database.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeSet;
 
 use ebb_engine::{Node, RunRecord, migrate};
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::request::{label, short_id};
 use ebb_model::text::nearest::nearest;
-use ebb_model::{Bucket, RequestOption, Result, Run, RunError, RunResult, text};
+use ebb_model::{Bucket, RequestOption, ResourceId, Result, Run, RunError, RunResult, text};
 use ebb_store::cdkd::state_file;
 use ebb_store::cdkd::state_file::tree::is_invalid_state;
 use ebb_store::resource_names::record_keys;
@@ -84,7 +83,10 @@ fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
     let (run, row) = (&earlier.run, earlier.resources.get(&named.id()));
     match row {
         Some(row) => !run.dry_run && row.status.is_settled(),
-        None => run.retains(ResourceId::new(named.stack, named.logical_id)) || run.confirms_id(ResourceId::new(named.stack, named.logical_id)),
+        None => {
+            run.retains(ResourceId::new(named.stack, named.logical_id))
+                || run.confirms_id(ResourceId::new(named.stack, named.logical_id))
+        }
     }
 }
 

@@ -19,12 +19,12 @@ pub(crate) mod problems;
 mod summarize;
 mod wave;
 
-use ebb_model::request::run::StateLocation;
 use std::sync::Arc;
 
 pub(crate) use authorize::{authorize, check};
 pub(crate) use choose::choose;
 use ebb_engine::sweep::{BucketLocation, Location, RECORD_VERSION, Sweep};
+use ebb_model::request::run::StateLocation;
 use ebb_model::{Bucket, Caller, Result, Run, RunResult, json};
 pub(crate) use summarize::summarize;
 pub(crate) use wave::{turn, wave};
@@ -33,14 +33,15 @@ use crate::handlers::planner::PlannerDeps;
 
 pub(crate) fn run_of(sweep: &Sweep, location: &Location, bucket_location: &BucketLocation, stack: &str, region: &str) -> Run {
     let BucketLocation { account, bucket, bucket_region } = bucket_location.clone();
-let location = StateLocation { account, bucket, bucket_region, prefix: location.prefix.clone(), target: location.target.clone() };
-Run {
-run_id: sweep.sweep_id.clone(),
-execution: sweep.execution.clone(),
-timestamp: sweep.timestamp,
-options: sweep.options.clone(),
-..location.dry_run(stack, region)
-}
+    let location =
+        StateLocation { account, bucket, bucket_region, prefix: location.prefix.clone(), target: location.target.clone() };
+    Run {
+        run_id: sweep.sweep_id.clone(),
+        execution: sweep.execution.clone(),
+        timestamp: sweep.timestamp,
+        options: sweep.options.clone(),
+        ..location.dry_run(stack, region)
+    }
 }
 
 fn location_of(sweep: &Sweep, location: usize) -> Result<&Location> {

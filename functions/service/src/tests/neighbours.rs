@@ -74,7 +74,7 @@ async fn to_the_end(segment: &mut Segment<'_>) -> Vec<String> {
             deleted.sort();
             return deleted;
         }
-        let tasks = answer.tasks.iter().filter(|task| task.mode != ebb_engine::TaskMode::CheckRetained);
+        let tasks = answer.tasks.iter().filter(|task| task.retained_check().is_none());
         deleted.extend(tasks.map(|task| task.id.clone()));
         segment.all(TaskOutcome::Deleted, &[]);
     }

@@ -71,7 +71,7 @@ pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], 
         meanwhile().await;
         for task in answer.tasks {
             let mut found = Gone::default();
-            for path in &task.marks {
+            for path in task.retained_check().into_iter().flat_map(|check| &check.marks) {
                 let holders = marks::holders(&fixture.bucket.memory, path).await.unwrap();
                 holders
                     .iter()

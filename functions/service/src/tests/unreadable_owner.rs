@@ -166,7 +166,7 @@ async fn a_marked_stack_that_may_not_read_the_list_is_refused_with_two_ways_out(
         fixture.fail("GET secret/Other/us-east-1/state.json".into(), 0, BucketErrorKind::Denied);
         fixture.fail(read_list.into(), 999, BucketErrorKind::Denied);
         let other = Run { prefix: "secret".into(), ..run_of("Other") };
-        let mark = ebb_store::marks::retained::mark_of_unread(&other.key());
+        let mark = ebb_engine::marks::paths::MarkPaths::in_run(&other).unread_stack(&other.stack);
         let refusal = tear_down(&fixture, other.clone(), &[]).await.run_error.unwrap();
         assert!(refusal.run_result == RunResult::AccessDenied && refusal.message.contains(&mark), "{refusal}");
 

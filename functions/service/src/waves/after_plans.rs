@@ -4,18 +4,17 @@
 //! For example, the plan of `Api` deletes a function and retains a table that a key of `Data` encrypts. The dry run of `Data` then
 //! finds no state of `Api`, but a mark for the key. So it retains the key, and deletes the queue that the function has used.
 
-use ebb_engine::marks::changes;
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_engine::RunRecord;
+use ebb_engine::marks::changes;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::retention::causes::retained_elsewhere;
 use ebb_model::request::PlanName;
 use ebb_model::{Bucket, Layout, Result, Run};
 use ebb_store::cdkd::state_file;
 use ebb_store::cdkd::state_file::StateFile;
-use ebb_store::marks::retained;
 use ebb_store::record::earlier_plans;
 use ebb_store::record::reconcile::trimmed;
 use ebb_store::{marks, try_at_once};

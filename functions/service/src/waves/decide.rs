@@ -1,15 +1,14 @@
 //! Decides the next step of a run from the results of its last wave, and from what has changed around the stack since.
 
-use ebb_store::marks;
-use ebb_engine::marks::changes;
 use ebb_api::payload::PlanRequest;
 use ebb_engine::leftovers::facts_in_states::note_facts;
+use ebb_engine::marks::changes;
 use ebb_engine::retention::causes::Causes;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, waves};
 use ebb_model::{Millis, Result, RunError, RunResult};
 use ebb_store::keeps::check_kept;
-use ebb_store::marks::retained;
+use ebb_store::marks;
 use ebb_store::record::reconcile::Files;
 
 use super::Planner;

@@ -16,13 +16,11 @@ pub(crate) mod after_plans;
 mod decide;
 mod fence;
 
-use ebb_model::ResourceId;
 use ebb_api::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, RunRecord, waves};
-use ebb_model::id::nesting;
-use ebb_model::{Bucket, Caution, FailState, Millis, Refusal, Result, Run, RunError, RunResult};
+use ebb_model::{Bucket, Caution, FailState, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;

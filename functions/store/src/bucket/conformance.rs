@@ -9,12 +9,12 @@ use futures::future::{BoxFuture, join_all};
 
 use crate::purge;
 
-type Checked<T = ()> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
+type Outcome<T = ()> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Runs every check under `prefix`, even if some fail. An error means that the clean-up failed.
 ///
 /// The checks run at the same time, each in its own folder. One after the other, they would outlast a function if the bucket is far away.
-pub async fn checks(bucket: &dyn Bucket, prefix: &str) -> Checked<Vec<(&'static str, Checked)>> {
+pub async fn checks(bucket: &dyn Bucket, prefix: &str) -> Outcome<Vec<(&'static str, Outcome)>> {
     let mut checks = Checks { bucket, prefix, names: Vec::new(), steps: Vec::new(), keys: BTreeSet::new() };
     add_all(&mut checks);
     let Checks { names, steps, keys, .. } = checks;
@@ -34,7 +34,7 @@ pub async fn is_versioned(bucket: &dyn Bucket, prefix: &str) -> Result<bool, Buc
 }
 
 /// Deletes the objects, versions and markers of `keys`, and nothing else in `folder`.
-async fn clean(bucket: &dyn Bucket, folder: &str, keys: &BTreeSet<String>) -> Checked {
+async fn clean(bucket: &dyn Bucket, folder: &str, keys: &BTreeSet<String>) -> Outcome {
     let listed = bucket.list(folder, None, keys.len()).await?;
     let deletes: Vec<_> =
         listed.keys.iter().filter(|key| keys.contains(*key)).map(|key| bucket.delete(key, When::Always)).collect();
@@ -66,16 +66,16 @@ impl CheckFolder<'_> {
         self.bucket.put(&self.key(name), Put::json(body), when).await
     }
 
-    async fn write(&self, name: &str, body: &'static str) -> Checked<String> {
+    async fn write(&self, name: &str, body: &'static str) -> Outcome<String> {
         Ok(self.put(name, body, When::Always).await?)
     }
 
-    async fn body(&self, name: &str) -> Checked<Option<String>> {
+    async fn body(&self, name: &str) -> Outcome<Option<String>> {
         let object = self.bucket.get(&self.key(name)).await?;
         Ok(object.map(|object| String::from_utf8_lossy(&object.body).into_owned()))
     }
 
-    async fn span(&self, name: &str, etag: &str, first: u64, last: u64) -> Checked<Option<String>> {
+    async fn span(&self, name: &str, etag: &str, first: u64, last: u64) -> Outcome<Option<String>> {
         let span = Span { etag: etag.to_owned(), first, last };
         let bytes = self.bucket.get_span(&self.key(name), &span).await?;
         Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
@@ -87,13 +87,13 @@ struct Checks<'a> {
     prefix: &'a str,
     names: Vec<&'static str>,
     /// Each begins when it is awaited.
-    steps: Vec<BoxFuture<'a, Checked>>,
+    steps: Vec<BoxFuture<'a, Outcome>>,
     /// All that they may write.
     keys: BTreeSet<String>,
 }
 
 impl<'a> Checks<'a> {
-    fn add<F: Future<Output = Checked> + Send + 'a>(&mut self, name: &'static str, steps: impl FnOnce(CheckFolder<'a>) -> F) {
+    fn add<F: Future<Output = Outcome> + Send + 'a>(&mut self, name: &'static str, steps: impl FnOnce(CheckFolder<'a>) -> F) {
         let folder = CheckFolder { bucket: self.bucket, prefix: self.prefix, number: self.names.len() };
         self.keys.extend(KEYS.map(|name| folder.key(name)));
         self.names.push(name);
@@ -264,21 +264,21 @@ fn add_all(checks: &mut Checks<'_>) {
     });
 }
 
-fn ensure(holds: bool, why: impl FnOnce() -> String) -> Checked {
+fn ensure(holds: bool, why: impl FnOnce() -> String) -> Outcome {
     if holds { Ok(()) } else { Err(why().into()) }
 }
 
-fn same<T: PartialEq + std::fmt::Debug>(got: &T, expected: &T) -> Checked {
+fn same<T: PartialEq + std::fmt::Debug>(got: &T, expected: &T) -> Outcome {
     ensure(got == expected, || format!("got {got:?}, expected {expected:?}"))
 }
 
-fn refused<T>(outcome: Result<T, BucketError>, kind: BucketErrorKind) -> Checked {
+fn refused<T>(outcome: Result<T, BucketError>, kind: BucketErrorKind) -> Outcome {
     let error = outcome.err().ok_or(format!("it succeeded, expected {kind:?}"))?;
     ensure(error.kind == kind, || format!("expected {kind:?}, got {error}"))
 }
 
 /// Checks that exactly one request succeeded, and that the others were refused because of it.
-fn one_succeeded<T>(outcomes: &[Result<T, BucketError>]) -> Checked {
+fn one_succeeded<T>(outcomes: &[Result<T, BucketError>]) -> Outcome {
     same(&outcomes.iter().filter(|outcome| outcome.is_ok()).count(), &1)?;
     let mut errors = outcomes.iter().filter_map(|outcome| outcome.as_ref().err());
     errors.try_for_each(|error| ensure(error.kind.is_race(), || format!("a refused request got {error}")))

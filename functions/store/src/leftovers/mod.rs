@@ -5,12 +5,11 @@ pub mod adoptable;
 pub mod saved_rows;
 pub mod still_left;
 
-use crate::marks;
-use ebb_engine::marks::changes;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_engine::leftovers::{Entry, List, ListError, Update};
+use ebb_engine::marks::changes;
 use ebb_engine::{Guardrails, RunRecord, migrate};
 use ebb_model::cdkd::keys::leftovers_folder;
 use ebb_model::{
@@ -25,8 +24,7 @@ use crate::bucket::patient::Patient;
 use crate::cdkd::state_file::tree;
 pub use crate::index::lists::Lists;
 use crate::keeps::check_kept;
-use crate::marks::retained;
-use crate::{keys_under, try_at_once};
+use crate::{keys_under, marks, try_at_once};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftoversError {

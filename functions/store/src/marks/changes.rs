@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::marks::changes::{self, Retained, Step, StoredMarks};
+use ebb_engine::marks::changes::{self, MarkStep, Retained, StoredMarks};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::{Bucket, Clock, Result};
 
 use crate::{marks, try_at_once};
 
 /// Writes one step after the other, and each mark of a step once.
-pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, steps: Vec<Step<'_>>) -> Result<()> {
-    for Step(by_path) in &steps {
+pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, steps: Vec<MarkStep<'_>>) -> Result<()> {
+    for MarkStep(by_path) in &steps {
         let mut writes = Vec::new();
         for (path, changes) in by_path {
             writes.push(marks::change(bucket, clock, path, |mark| changes.iter().for_each(|change| change.apply(mark))));

@@ -2,19 +2,18 @@
 //! does not say so. A state does not remember that: the next deployment writes the template's policy again, and a complete
 //! teardown deletes the state. [`ebb_engine::marks`] judges the marks.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_engine::Node;
 use ebb_engine::leftovers::Entry;
 pub use ebb_engine::marks::Spared;
 use ebb_engine::marks::holder::{Gone, Holder};
-use ebb_engine::marks::{FoundMark, MarkedLogs, choices, key_marks, own_key_mark};
+use ebb_engine::marks::paths::MarkPaths;
+use ebb_engine::marks::{FoundMark, MarkedLogs, choices};
 use ebb_engine::retention::causes::disposition::Reasons;
-use ebb_engine::retention::needs::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
-use ebb_engine::{Graph, Node, ResourceRecord, RunRecord, Status, marks as rule, migrate};
-use ebb_model::cdkd::id_case::folded;
-use ebb_model::cdkd::keys::{needed_key, retained_mark};
-use ebb_model::{Bucket, BucketErrorKind, Clock, Code, Result, Run, StackKey, root_of};
+use ebb_engine::retention::needs::emptied_elsewhere;
+use ebb_model::cdkd::keys::retained_mark;
+use ebb_model::{Bucket, BucketErrorKind, Result, Run, StackKey};
 
 use crate::cdkd::stacks::PAGE;
 use crate::{marks, try_at_once};
@@ -131,8 +130,10 @@ pub(crate) async fn read_among(
     gone: &Gone,
     unwritten: &Unwritten,
 ) -> Result<Spared> {
-    let paths: Vec<(usize, String)> =
-        among.into_iter().flat_map(|n| MarkPaths::in_run(run).all_for(&nodes[n]).into_iter().map(move |path| (n, path))).collect();
+    let paths: Vec<(usize, String)> = among
+        .into_iter()
+        .flat_map(|n| MarkPaths::in_run(run).all_for(&nodes[n]).into_iter().map(move |path| (n, path)))
+        .collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
     let mut marks = Vec::new();
@@ -141,4 +142,3 @@ pub(crate) async fn read_among(
     }
     Ok(Spared::from_marks(run, nodes, marks, gone))
 }
-

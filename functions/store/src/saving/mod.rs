@@ -6,11 +6,11 @@ mod records;
 mod running;
 mod undo;
 
-use ebb_engine::marks::changes;
-use ebb_engine::marks::paths::MarkPaths;
 use ebb_api::leftovers::dismiss::Dismissed;
 use ebb_engine::leftovers::Entry;
+use ebb_engine::marks::changes;
 use ebb_engine::marks::holder::Holder;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::prefixes::IgnoredPrefixes;
 use ebb_engine::saving::{Among, NamedData, SavedData, StackRecords};
 use ebb_model::cdkd::keys::needed_key;
@@ -21,7 +21,6 @@ pub use overview::in_deployed_stacks;
 use records::read;
 pub use records::with_region;
 
-use crate::marks::retained;
 use crate::{leftovers, marks};
 
 #[derive(Clone, Copy)]
@@ -67,7 +66,8 @@ impl Saver<'_> {
         }
         let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
         for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
-            add_choice(self.bucket, self.clock, &MarkPaths::in_run(run).resource(node), Holder::saved_with_its_stack(run, node)).await?;
+            add_choice(self.bucket, self.clock, &MarkPaths::in_run(run).resource(node), Holder::saved_with_its_stack(run, node))
+                .await?;
         }
         self.save_leftovers(run, &named.entries).await?;
         for (key, holders) in records.key_holders(run, &saved.nodes) {
@@ -91,7 +91,8 @@ impl Saver<'_> {
         }
         for entry in entries.iter().filter(|entry| entry.needs_mark()) {
             marks::write(self.bucket, self.clock, vec![changes::for_needs_of_chosen(key, &[entry])]).await?;
-            add_choice(self.bucket, self.clock, &MarkPaths::in_stack(key).leftover(entry), Holder::saved_leftover(run, entry)).await?;
+            add_choice(self.bucket, self.clock, &MarkPaths::in_stack(key).leftover(entry), Holder::saved_leftover(run, entry))
+                .await?;
         }
         Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
     }
@@ -122,7 +123,6 @@ pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool>
 
 /// The ID that the innermost such stack has in its parent, apart from the `ignored` IDs.
 async fn saved_stack(bucket: &dyn Bucket, key: &StackKey, ignored: &[&str]) -> Result<Option<String>> {
-    
     let mut stack = key.stack.as_str();
     while let Some((parent, logical_id)) = nesting::split_nested(stack) {
         let id = format!("{parent}/{logical_id}");

@@ -3,15 +3,14 @@
 //! The key of a mark is a hash, and the index of states has other hashes. So only the content of a mark or of a state tells which
 //! belong together. Ebb reads the marks or the states, whichever are fewer, and a warm container reads only those that have changed.
 
-use ebb_engine::marks::paths::MarkPaths;
-use ebb_model::StackKey;
 use std::collections::BTreeMap;
 
 use ebb_api::saving::saved::SavedInStack;
 use ebb_engine::marks::holder::{Gone, Holder};
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::restore::since::Since;
 use ebb_engine::{Node, migrate};
-use ebb_model::{Bucket, Layout, Result, Run, StackRef, StateDoc, root_of};
+use ebb_model::{Bucket, Layout, Result, Run, StackKey, StackRef, StateDoc, root_of};
 
 use crate::marks::retained::{FOLDER, Unwritten, read_among};
 use crate::{IndexedState, StateIndex, objects_under, try_at_once};
@@ -74,7 +73,9 @@ async fn saved_in_stack(
         let Some(doc) = object.and_then(|object| StateDoc::parse_to_read(&object.body, layout).ok()) else { continue };
         data.extend(doc.rows().filter(|row| row.is_data_for_choices()).map(|row| Node::new(&state.listed.stack, row)));
     }
-    let marked = Vec::from_iter((0..data.len()).filter(|&n| MarkPaths::in_run(&run).all_for(&data[n]).iter().any(|path| marks.contains_key(path))));
+    let marked = Vec::from_iter(
+        (0..data.len()).filter(|&n| MarkPaths::in_run(&run).all_for(&data[n]).iter().any(|path| marks.contains_key(path))),
+    );
     let spared = read_among(bucket, &run, &data, marked, &Gone::default(), &Unwritten::new()).await?;
     let data = Since::saved_among(&run.stack, &data, &spared).into_values().collect();
     Ok(SavedInStack { stack: StackRef { stack: run.stack, region: run.region }, data })

@@ -3,11 +3,11 @@
 //! It takes no lock. It reads the choices, then checks that no one is changing the stack, and removes only the choices that it has
 //! read. So a teardown that begins meanwhile can only retain too much. The marks change last: after a crash, the data is still saved.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::collections::BTreeSet;
 
 use ebb_api::saving::UndoAnswer;
 use ebb_engine::Node;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::saving::{Choices, FoundChoice, NamedData, StackRecords};
 use ebb_model::request::flags::verbatim;
 use ebb_model::{Result, Run, text};
@@ -15,7 +15,6 @@ use ebb_model::{Result, Run, text};
 use super::{Saver, read, saved_stack};
 use crate::cdkd::state_file;
 use crate::leftovers::{self, Lists};
-use crate::marks::retained;
 use crate::{marks, try_at_once};
 
 const CHANGED: &str = "the stack or its saved data have changed since Ebb showed them. Run the command again";

@@ -192,11 +192,11 @@ pub(crate) fn fixture() -> Fixture {
         own_workloads: None,
         snapshots: 0,
         asks_for_copies: false,
-        marks: Vec::new(),
+
         asks_for_key_use: false,
         owner: None,
         may_empty: Vec::new(),
-        probe: None,
+
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,
         span: None,

@@ -20,7 +20,7 @@ async fn one_call_takes_only_checks() {
         *fixture.provider.preflight.lock().unwrap() = Some(Ok(Preflight::Clear));
         let DeleteRequest { mut run, task, .. } = fixture.request.clone();
         run.dry_run = dry_run;
-        let answer = check_all(CheckAllRequest { run, tasks: vec![Task { mode, ..task }] }, &fixture.deps).await;
+        let answer = check_all(CheckAllRequest { run, tasks: vec![Task { mode: mode.clone(), ..task }] }, &fixture.deps).await;
         let outcomes = answer.ok().map(|results| Vec::from_iter(results.into_iter().map(|result| result.outcome)));
         assert_eq!(outcomes, is_taken.then(|| vec![TaskOutcome::Checked(Preflight::Clear)]), "{dry_run} {mode:?}");
         assert_eq!(fixture.call_count(), usize::from(is_taken));

@@ -50,7 +50,7 @@ async fn a_resource_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
         ("", TaskMode::CheckExists, TaskOutcome::Deleted),
     ] {
         let mut fixture = configured("EBB_ACCEPT_SCHEMA_UP_TO", accepted);
-        fixture.request.task.mode = mode;
+        fixture.request.task.mode = mode.clone();
         let queue = json!({"resourceType": "AWS::SQS::Queue", "physicalId": "https://q/orders", "properties": {}});
         let state = json!({"version": 19, "resources": {"Queue": queue}});
         fixture.store.memory.raw_put(&fixture.request.run.key().state(), state.to_string());

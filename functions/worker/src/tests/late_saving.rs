@@ -1,11 +1,10 @@
 //! A saving counts until the delete begins.
 
-use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::holder::Holder;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::{Node, TaskOutcome};
 use ebb_model::{Code, Layout, Progress, Run, StateDoc, run_id};
 use ebb_store::marks;
-use ebb_store::marks::retained;
 use serde_json::json;
 
 use super::bench::{fixture, row};

@@ -157,7 +157,7 @@ async fn all_screens_advise_the_same_and_no_teardown_leaves_out_a_locked_stack()
         }
         for terminal in views.iter().filter(|view| view.source == Source::Terminal && !situation.locked.is_empty()) {
             if teardowns(terminal).len() > 1 {
-                faults.push("beside a lock, the terminal has more than one teardown".to_owned());
+                faults.push("while a lock is held, the terminal has more than one teardown".to_owned());
             }
         }
         findings.add(&situation.to_string(), &faults, &views);
@@ -210,7 +210,7 @@ async fn no_advised_teardown_takes_a_stack_that_was_deployed_since() {
     findings.assert_none();
 }
 
-/// A stack that goes beside a lock could have the key or the table that the running deployment is about to use.
+/// A stack that goes while a lock is held could have the key or the table that the running deployment is about to use.
 #[tokio::test(start_paused = true)]
 #[ignore = "make test-slow runs it"]
 async fn beside_a_lock_all_stores_stay_until_the_advised_commands_delete_them() {

@@ -60,7 +60,7 @@ impl Situation {
         all
     }
 
-    /// A guard, a keep or a failed delete, without a lock and beside one. The sweeps come last.
+    /// A guard, a keep or a failed delete, without a lock and with one. The sweeps come last.
     pub(super) fn with_other_ends() -> Vec<Situation> {
         let mut all = Vec::new();
         for locked in [&[][..], &[WEB]] {

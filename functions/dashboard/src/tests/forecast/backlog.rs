@@ -71,7 +71,8 @@ async fn a_later_start_judges_only_the_front_of_the_queue() {
     let gone = chosen(&first);
     rehearsal.remove(&gone).await.unwrap();
 
-    let due: BTreeSet<_> = first.verdicts.into_keys().filter(|subject| !gone.contains(subject)).map(|of| of.stack).collect();
+    let due: BTreeSet<_> =
+        first.verdicts.into_keys().filter(|subject| !gone.contains(subject)).map(|due_one| due_one.stack).collect();
     let second = backlog.start(&mut rehearsal, &sweep, Some(due)).await.unwrap();
     let oldest: Vec<String> = chosen(&second).into_iter().map(|subject| subject.stack.stack).collect();
     assert_eq!(oldest, ["P46", "P47"]);

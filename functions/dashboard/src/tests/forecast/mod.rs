@@ -154,10 +154,10 @@ fn schedule(rng: &mut Rng, n: usize, request: fn(Value) -> Value, has_tags: bool
     Generated { stored, input, notice: notice * HOUR, starts }
 }
 
-fn populate(fixture: &Fixture, rng: &mut Rng, of_leftovers: bool) {
+fn populate(fixture: &Fixture, rng: &mut Rng, is_of_leftovers: bool) {
     let stacks = ["A1", "B1", "A2", "B2", "A3", "C1"];
     for (n, stack) in stacks.iter().enumerate() {
-        if of_leftovers {
+        if is_of_leftovers {
             let mut entries: Vec<_> =
                 (0..rng.u8(1..3)).map(|n| table(stack, &format!("{stack}-orders-{n}"), T - rng.u64(..150) * HOUR)).collect();
             if rng.u8(..4) == 0 {
@@ -176,7 +176,7 @@ fn populate(fixture: &Fixture, rng: &mut Rng, of_leftovers: bool) {
 }
 
 /// When the first teardown of each stack or table starts. The test deletes what a teardown would.
-async fn live(fixture: &Fixture, schedules: &[Generated], of_leftovers: bool) -> BTreeMap<String, Millis> {
+async fn live(fixture: &Fixture, schedules: &[Generated], is_of_leftovers: bool) -> BTreeMap<String, Millis> {
     let mut starts: Vec<_> = schedules.iter().flat_map(|one| one.starts.iter().map(move |at| (*at, one))).collect();
     starts.sort_by_key(|(at, _)| *at);
     let mut deleted: BTreeMap<String, Millis> = BTreeMap::new();
@@ -190,7 +190,7 @@ async fn live(fixture: &Fixture, schedules: &[Generated], of_leftovers: bool) ->
             }
         }
         for chosen in really_chosen(fixture, &schedule.input, &schedule.stored.name, at).await {
-            let names = if of_leftovers {
+            let names = if is_of_leftovers {
                 chosen["lostData"].as_array().cloned().unwrap_or_default()
             } else {
                 vec![chosen["stack"].clone()]
@@ -206,20 +206,20 @@ async fn live(fixture: &Fixture, schedules: &[Generated], of_leftovers: bool) ->
     deleted
 }
 
-async fn compare(of: &str, request: fn(Value) -> Value) {
-    let (of_leftovers, mut late, mut staying) = (of == "leftovers", 0, 0);
+async fn compare(kind: &str, request: fn(Value) -> Value) {
+    let (is_of_leftovers, mut late, mut staying) = (kind == "leftovers", 0, 0);
     for seed in 0..40 {
         let (mut fixture, rng) = (Fixture::new(), &mut Rng::with_seed(seed));
         fixture.deps.guardrails.max_stacks = [3, 50][rng.usize(..2)];
-        populate(&fixture, rng, of_leftovers);
-        let schedules: Vec<_> = (0..rng.usize(1..4)).map(|n| schedule(rng, n, request, !of_leftovers)).collect();
+        populate(&fixture, rng, is_of_leftovers);
+        let schedules: Vec<_> = (0..rng.usize(1..4)).map(|n| schedule(rng, n, request, !is_of_leftovers)).collect();
         fixture.schedule(schedules.iter().map(|one| one.stored.clone()));
         let before = fixture.bucket.memory.snapshot();
-        let said = forecast(&fixture, of).await;
+        let said = forecast(&fixture, kind).await;
         let named = ["A1", "B1", "A2", "B2"][rng.usize(..4)];
-        for (name, next) in forecast_of_one(&fixture, of, named).await {
+        for (name, next) in forecast_of_one(&fixture, kind, named).await {
             let exact = said[&name].deletes_at();
-            if of_leftovers {
+            if is_of_leftovers {
                 assert!(next.deletes_at().unwrap_or(Millis::MAX) <= exact.unwrap_or(Millis::MAX), "{name} with seed {seed}");
             } else if name == named {
                 assert_eq!(next.deletes_at(), exact, "{name} with seed {seed}");
@@ -228,7 +228,7 @@ async fn compare(of: &str, request: fn(Value) -> Value) {
             }
         }
         assert!(fixture.bucket.memory.snapshot() == before, "the forecast has changed the bucket: seed {seed}");
-        let real = live(&fixture, &schedules, of_leftovers).await;
+        let real = live(&fixture, &schedules, is_of_leftovers).await;
         for (name, next) in said {
             assert_eq!(next.deletes_at(), real.get(&name).copied(), "{name} with seed {seed}: {next:?}");
             assert_eq!(matches!(next, Next::Stays { .. }), !real.contains_key(&name), "{name} with seed {seed}: {next:?}");

@@ -2,6 +2,7 @@
 //! read it.
 
 use serde::{Deserialize, Serialize};
+
 use super::needs::FoundAs;
 use super::{Holder, HolderKind};
 
@@ -13,39 +14,39 @@ const UNREAD_STACK: &str = "Ebb::Unread";
 /// Says what an entry is about. A mark stores it as `markedType`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Option<String>", into = "Option<String>")]
-pub(super) enum Subject {
-/// Whatever has the mark. That holds for the need of a key, for a choice, and for each entry before version 4.
-#[default]
-Any,
-/// The resource of this type, and no other one with the same mark.
-Type(String),
-RetainedData,
-RetainedLogs,
-UnreadStack,
+pub(super) enum MarkedType {
+    /// Whatever has the mark. That holds for the need of a key, for a choice, and for each entry before version 4.
+    #[default]
+    Any,
+    /// The resource of this type, and no other one with the same mark.
+    Type(String),
+    RetainedData,
+    RetainedLogs,
+    UnreadStack,
 }
 
-impl From<Option<String>> for Subject {
-fn from(marked_type: Option<String>) -> Subject {
-match marked_type.as_deref() {
-None => Subject::Any,
-Some(RETAINED_DATA) => Subject::RetainedData,
-Some(RETAINED_LOGS) => Subject::RetainedLogs,
-Some(UNREAD_STACK) => Subject::UnreadStack,
-Some(name) => Subject::Type(name.to_owned()),
-}
-}
+impl From<Option<String>> for MarkedType {
+    fn from(marked_type: Option<String>) -> MarkedType {
+        match marked_type.as_deref() {
+            None => MarkedType::Any,
+            Some(RETAINED_DATA) => MarkedType::RetainedData,
+            Some(RETAINED_LOGS) => MarkedType::RetainedLogs,
+            Some(UNREAD_STACK) => MarkedType::UnreadStack,
+            Some(name) => MarkedType::Type(name.to_owned()),
+        }
+    }
 }
 
-impl From<Subject> for Option<String> {
-fn from(subject: Subject) -> Option<String> {
-match subject {
-Subject::Any => None,
-Subject::Type(name) => Some(name),
-Subject::RetainedData => Some(RETAINED_DATA.to_owned()),
-Subject::RetainedLogs => Some(RETAINED_LOGS.to_owned()),
-Subject::UnreadStack => Some(UNREAD_STACK.to_owned()),
-}
-}
+impl From<MarkedType> for Option<String> {
+    fn from(marked_type: MarkedType) -> Option<String> {
+        match marked_type {
+            MarkedType::Any => None,
+            MarkedType::Type(name) => Some(name),
+            MarkedType::RetainedData => Some(RETAINED_DATA.to_owned()),
+            MarkedType::RetainedLogs => Some(RETAINED_LOGS.to_owned()),
+            MarkedType::UnreadStack => Some(UNREAD_STACK.to_owned()),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,15 +81,15 @@ pub(crate) enum Chosen {
 
 impl Holder {
     pub(crate) fn meaning(&self) -> Meaning {
-        match (self.kind, &self.subject) {
+        match (self.kind, &self.marked_type) {
             _ if self.is_unread => Meaning::UnreadMark,
             (HolderKind::Dismissal, _) => Meaning::Choice(Chosen::Dismissed),
             (HolderKind::Request, _) if self.is_inside => Meaning::Choice(Chosen::WithItsStack),
             (HolderKind::Request, _) if self.found_as == FoundAs::Deployed => Meaning::Choice(Chosen::WhileDeployed),
             (HolderKind::Request, _) => Meaning::Choice(Chosen::Named),
-            (_, Subject::RetainedData) => Meaning::RetainedData,
-            (_, Subject::RetainedLogs) => Meaning::RetainedLogs,
-            (_, Subject::UnreadStack) => Meaning::UnreadStack,
+            (_, MarkedType::RetainedData) => Meaning::RetainedData,
+            (_, MarkedType::RetainedLogs) => Meaning::RetainedLogs,
+            (_, MarkedType::UnreadStack) => Meaning::UnreadStack,
             (HolderKind::Dependent, _) => Meaning::NeededToWork,
             (HolderKind::Resource | HolderKind::Lasting, _) => Meaning::NeededByData,
         }

@@ -16,7 +16,6 @@ mod other_copies;
 mod retention;
 mod saved;
 
-use meaning::Subject;
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
@@ -24,6 +23,7 @@ use ebb_model::cdkd::state::bare_row;
 use ebb_model::id::nesting;
 use ebb_model::provider::snapshot;
 use ebb_model::{CallbackContext, ProvisionedBy, RequestOption, Row, Run, StackKey, json, root_of, text};
+use meaning::MarkedType;
 pub(crate) use meaning::{Chosen, Meaning};
 pub use needs::Question;
 use needs::{FoundAs, replica_regions};
@@ -102,8 +102,7 @@ pub struct Holder {
     pub key: Option<String>,
     /// In the mark of an alias, this lists the regions in which the holder may use an alias of that name. Empty before version 4.
     alias_regions: BTreeSet<String>,
-    #[serde(rename = "markedType")]
-    subject: Subject,
+    marked_type: MarkedType,
     found_as: FoundAs,
     /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
     /// what its resource needs, so a run writes the entry in advance.

@@ -1,10 +1,10 @@
 //! Makes and reads the entries of marks for snapshots and backups that no teardown has made. No list has these, so only AWS can
 //! tell when the last one is gone.
 
-use super::meaning::Subject;
 use ebb_model::{Row, Run};
 use serde::{Deserialize, Serialize};
 
+use super::meaning::MarkedType;
 use super::needs::{FoundAs, replica_regions};
 use super::{Holder, HolderKind};
 use crate::Node;
@@ -66,6 +66,6 @@ impl Holder {
     /// Says whether the holder is data, and the marked resource may be its key. The entry then also stands for that data's
     /// snapshots and backups.
     pub(crate) fn may_need_a_key(&self) -> bool {
-        self.is_resource() && self.kind != HolderKind::Dependent && self.subject == Subject::Any
+        self.is_resource() && self.kind != HolderKind::Dependent && self.marked_type == MarkedType::Any
     }
 }

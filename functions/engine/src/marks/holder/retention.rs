@@ -3,7 +3,7 @@
 
 use ebb_model::{Run, StackKey};
 
-use super::meaning::Subject;
+use super::meaning::MarkedType;
 use super::{Holder, HolderKind, Meaning};
 use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy};
 use crate::record::same::{Known, Sameness};
@@ -33,7 +33,7 @@ impl Entry {
 impl Holder {
     /// Makes the entry which says that the run retains the data `node` by its policy.
     pub(crate) fn retention(run: &Run, node: &Node) -> Holder {
-        Holder { subject: Subject::RetainedData, ..Holder::new(HolderKind::Dependent, run, node, WHY) }
+        Holder { marked_type: MarkedType::RetainedData, ..Holder::new(HolderKind::Dependent, run, node, WHY) }
     }
 
     pub fn is_retention(&self) -> bool {

@@ -1,10 +1,9 @@
 //! Makes and reads the entries of marks for data that someone has saved without a teardown. They count like those of
 //! `retainResources`.
 
-use ebb_model::ResourceId;
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::id::execution::run_id;
-use ebb_model::{Run, StackKey, text};
+use ebb_model::{ResourceId, Run, StackKey, text};
 
 use super::needs::FoundAs;
 use super::{Chosen, Holder, HolderKind, Meaning};
@@ -28,7 +27,9 @@ impl Holder {
     /// Says whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
     /// instead of this entry, so that a person confirms the stack once, and not each data store in it.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
-        self.meaning() == Meaning::Choice(Chosen::WithItsStack) && self.is_of_stack(run) && ResourceId::in_stack("", &self.id).stack == node.stack
+        self.meaning() == Meaning::Choice(Chosen::WithItsStack)
+            && self.is_of_stack(run)
+            && ResourceId::in_stack("", &self.id).stack == node.stack
     }
 
     /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.

@@ -1,13 +1,11 @@
 //! Which resources of a stack a neighbour names, and how.
 
-use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_catalog::parts::is_store;
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::cdkd::state::{Import, Journal};
-use ebb_model::id::nesting;
-use ebb_model::{Options, Row, StateDoc, json};
+use ebb_model::{Options, ResourceId, Row, StateDoc, json};
 use foldhash::HashSet;
 use serde_json::Value;
 

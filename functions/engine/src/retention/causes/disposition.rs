@@ -4,10 +4,9 @@
 //! For example, the request has `deleteRetained`, and names a table in `retainResources`. The table and its key both have the
 //! policy `Retain`. `deleteRetained` would delete the key, but spares it because the table needs it.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
-use ebb_model::{Code, Run};
+use ebb_model::{Code, ResourceId, Run};
 
 use crate::graph::fate::{Fate, Retention, spared_by_type};
 use crate::marks::Spared;

@@ -27,7 +27,7 @@
 //! cause does not fit, so its reason is the other stack. Only three causes replace an earlier reason, because theirs tells a
 //! person more: [`ChosenLeftovers`], a state that records a leftover, and a mark that Ebb may not write.
 //!
-//! To add a cause, follow `docs/development/architecture.md#add-a-cause-for-which-data-stays`.
+//! To add a cause, follow `CONTRIBUTING.md#add-a-cause-for-which-data-stays`.
 //!
 //! What fails, is guarded or is blocked has no cause here: it stays in the state, as `crate::waves` decides.
 

@@ -1,8 +1,7 @@
 //! Retains the keys of data that the run deletes or finds gone, if its check has found snapshots or backups of that data. All
 //! checks come before the first delete, so a plan shows these keys as retained.
 
-use ebb_model::ResourceId;
-use ebb_model::{Caution, Code, RequestOption};
+use ebb_model::{Caution, Code, RequestOption, ResourceId};
 
 use super::plan_state::PlanState;
 use super::shared::is_shared;
@@ -45,7 +44,11 @@ fn retain_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bo
         }
         // Ebb does not offer a confirmation that the request already has. An orphan has one, because no run would delete it
         // otherwise.
-        let why = if state.record.run.confirms_id(ResourceId::new(&node.stack, &row.logical_id)) { why.clone() } else { format!("{why}{offer}") };
+        let why = if state.record.run.confirms_id(ResourceId::new(&node.stack, &row.logical_id)) {
+            why.clone()
+        } else {
+            format!("{why}{offer}")
+        };
         state.waited_for(key, is_leftover.then_some(data));
         state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);
         has_retained = true;

@@ -9,9 +9,8 @@
 //! - Only an IAM policy of `Api` names that table. It is retained, too, because a program can have the name in its code.
 //! - `Api` has a record in a hosted zone of `Data`. The zone stays in the state of `Data` until that record is deleted.
 
-use ebb_model::ResourceId;
 use ebb_catalog::parts::is_store;
-use ebb_model::Run;
+use ebb_model::{ResourceId, Run};
 
 use super::Links;
 use crate::Node;

@@ -5,9 +5,8 @@
 //! For example, a `RecordSetGroup` has the MX record of a saved zone, and an alias of a load balancer. Ebb deletes only the
 //! alias.
 
-use ebb_model::ResourceId;
 use ebb_model::cdkd::state::record_set_group::GROUP;
-use ebb_model::{Code, Row};
+use ebb_model::{Code, ResourceId, Row};
 
 use super::Links;
 use crate::graph::{may_name, walk_properties};

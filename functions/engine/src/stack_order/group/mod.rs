@@ -346,8 +346,10 @@ impl GroupRow {
     fn plan_name(&self, dry_run: bool) -> Option<String> {
         let id = if dry_run {
             self.result.as_ref().filter(|result| result.guarded.is_some())?.run_id.as_deref()?
+        } else if self.is_over() {
+            return None;
         } else {
-            self.check_id.as_deref().filter(|_| !self.is_over())?
+            self.check_id.as_deref()?
         };
         Some(PlanName { region: &self.region, stack: &self.stack, id }.to_string())
     }

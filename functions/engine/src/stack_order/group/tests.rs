@@ -80,12 +80,12 @@ fn passed(item: &Item) -> Option<StackResult> {
 fn a_cycle_goes_together_only_after_a_clean_dry_run_of_each_stack() {
     let pair = [stack("A").reads_outputs(&["B"]), stack("B").reads_outputs(&["A"])];
     assert_eq!(waves_of_a_cycle(&pair, passed), [["A check", "B check"], ["A together", "B together"]]);
-    for of_b in [Some((RunResult::DryRun, "1 resource holds data")), Some((RunResult::Refused, "")), None] {
+    for check_of_b in [Some((RunResult::DryRun, "1 resource holds data")), Some((RunResult::Refused, "")), None] {
         let check = |item: &Item| match item.request["stack"] == "B" {
-            true => of_b.map(|(result, message)| StackResult::new(item.n, item.step, result, message)),
+            true => check_of_b.map(|(result, message)| StackResult::new(item.n, item.step, result, message)),
             false => passed(item),
         };
-        assert_eq!(waves_of_a_cycle(&pair, check), [["A check", "B check"], ["A alone", "B alone"]], "{of_b:?}");
+        assert_eq!(waves_of_a_cycle(&pair, check), [["A check", "B check"], ["A alone", "B alone"]], "{check_of_b:?}");
     }
 }
 

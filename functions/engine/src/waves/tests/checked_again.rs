@@ -103,7 +103,7 @@ fn checks_that_advance_continue_together_and_the_delete_gets_no_bookmark() {
         assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.callback_context.provider)), vec![Some(json!(position)); 2]);
     }
     bench.plan(&bench.all(CLEAR));
-    assert_eq!((bench.tasks()[0].mode, bench.row("Api").callback_context.is_empty()), (TaskMode::Delete, true));
+    assert_eq!((bench.tasks()[0].mode.clone(), bench.row("Api").callback_context.is_empty()), (TaskMode::Delete, true));
     assert!(bench.tasks()[0].callback_context.is_empty());
 }
 
@@ -217,7 +217,7 @@ fn after(minutes: u64, paused: bool) -> Bench {
 #[test]
 fn a_delete_repeats_a_preflight_check_that_is_too_old() {
     let check = TaskMode::CheckAndDelete;
-    for (minutes, paused, mode) in [(1, false, TaskMode::Delete), (7, false, check), (1, true, check)] {
+    for (minutes, paused, mode) in [(1, false, TaskMode::Delete), (7, false, check.clone()), (1, true, check)] {
         let bench = after(minutes, paused);
         let task = &bench.tasks()[0];
         assert_eq!(task.mode, mode, "{minutes} {paused}");
@@ -279,5 +279,5 @@ fn only_the_first_check_compares_a_container_with_the_stack() {
     let results = bench.all(TaskOutcome::Deleted);
     bench.plan(&results);
     let bus = &bench.tasks()[0];
-    assert_eq!((bench.wave(), bus.mode, bus.own_contents), (vec!["Bus".to_owned()], TaskMode::CheckAndDelete, None));
+    assert_eq!((bench.wave(), bus.mode.clone(), bus.own_contents), (vec!["Bus".to_owned()], TaskMode::CheckAndDelete, None));
 }

@@ -7,7 +7,7 @@ use super::defaults::{AURORA, DATABASE, retaining, sample, succeeds};
 use super::{Bench, QUEUE, T};
 use crate::graph::testing::{rows, rows_in};
 use crate::record::PlanNext;
-use crate::{Node, Status, Task, TaskMode, TaskOutcome, TaskResult};
+use crate::{Node, Status, Task, TaskOutcome, TaskResult};
 
 const DB: &str = "Db5D02A0A9";
 const NESTED: &str = "AWS::CloudFormation::Stack";
@@ -21,7 +21,7 @@ const NETWORK: [&str; 5] = [
 
 /// A worker for which the retained resources do not exist any more.
 fn finds_nothing(task: &Task) -> TaskResult {
-    TaskResult { already: task.mode == TaskMode::CheckRetained, ..succeeds(task) }
+    TaskResult { already: task.retained_check().is_some(), ..succeeds(task) }
 }
 
 fn blocked(nodes: Vec<Node>) -> Vec<String> {
@@ -47,7 +47,7 @@ fn a_retained_database_holds_its_network_at_once_and_in_the_dry_run() {
     for options in [json!({}), json!({"dryRun": true})] {
         let bench = Bench::from_nodes(retaining(sample(DATABASE), &[DB]), options).finished(|task| {
             assert!(!NETWORK.iter().any(|id| task.id.ends_with(id)), "{task:?}");
-            assert!(!task.id.ends_with(DB) || task.mode == TaskMode::CheckRetained, "{task:?}");
+            assert!(!task.id.ends_with(DB) || task.retained_check().is_some(), "{task:?}");
             succeeds(task)
         });
         assert_eq!(bench.with_status(Status::Blocked), NETWORK);

@@ -23,7 +23,7 @@ fn in_second_check(resource_type: &str) -> Bench {
     assert_eq!((bench.plan(&results), bench.seconds()), (PlanNext::Wait, 10), "{resource_type}");
     bench.now += 10_000;
     bench.plan(&[]);
-    assert_eq!((bench.wave(), bench.tasks()[0].mode), (vec!["Used".to_owned()], TaskMode::Check));
+    assert_eq!((bench.wave(), bench.tasks()[0].mode.clone()), (vec!["Used".to_owned()], TaskMode::Check));
     bench
 }
 
@@ -32,7 +32,7 @@ fn a_use_that_aws_lists_only_once_does_not_refuse() {
     for resource_type in [POLICY, "AWS::EC2::SecurityGroup", "AWS::EC2::Subnet"] {
         let mut bench = in_second_check(resource_type);
         assert_eq!(bench.plan(&bench.all(CLEAR)), PlanNext::Wave);
-        assert_eq!(Vec::from_iter(bench.tasks().iter().map(|task| task.mode)), [TaskMode::Delete; 2]);
+        assert_eq!(Vec::from_iter(bench.tasks().iter().map(|task| task.mode.clone())), [TaskMode::Delete, TaskMode::Delete]);
     }
 }
 

@@ -67,30 +67,30 @@ pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
 }
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let Table { catalog, database, name } = Table::from_resource(r, cx)?;
+    let GlueTable { catalog, database, name } = GlueTable::from_resource(r, cx)?;
     cx.aws.glue().delete_table().set_catalog_id(catalog).database_name(database).name(name).send().await.deleted()
 }
 
 /// Fails if the table does not exist.
 pub(crate) async fn read_table(r: &Resource, cx: &Cx<'_>) -> Result<()> {
-    let Table { catalog, database, name } = Table::from_resource(r, cx)?;
+    let GlueTable { catalog, database, name } = GlueTable::from_resource(r, cx)?;
     cx.aws.glue().get_table().set_catalog_id(catalog).database_name(database).name(name).send().await?;
     Ok(())
 }
 
-struct Table<'r> {
+struct GlueTable<'r> {
     catalog: Option<String>,
     database: &'r str,
     name: &'r str,
 }
 
-impl<'r> Table<'r> {
+impl<'r> GlueTable<'r> {
     fn from_resource(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         if let Some([catalog, database, name]) = registry_fields(r, ["CatalogId", "DatabaseName", "Name"])? {
-            return Ok(Table { catalog: Some(catalog.to_owned()), database, name });
+            return Ok(GlueTable { catalog: Some(catalog.to_owned()), database, name });
         }
         let (database, name) = database_and_table(r)?;
-        Ok(Table { catalog: catalog(r, cx)?, database, name })
+        Ok(GlueTable { catalog: catalog(r, cx)?, database, name })
     }
 }
 

@@ -68,8 +68,8 @@ fn input<T: JsonSchema>() -> Value {
     for (note, meaning) in NOTES.into_iter().zip(meanings) {
         schema["properties"][note] = json!({"description": meaning, "type": "string"});
     }
-    let of_context = "The command and sweeps write here what the history and the advice need, such as who has started the run. It does not change what Ebb deletes. Leave it out of your own requests.";
-    schema["properties"][context::FIELD] = json!({"description": of_context, "type": "object"});
+    let context_words = "The command and sweeps write here what the history and the advice need, such as who has started the run. It does not change what Ebb deletes. Leave it out of your own requests.";
+    schema["properties"][context::FIELD] = json!({"description": context_words, "type": "object"});
     schema
 }
 

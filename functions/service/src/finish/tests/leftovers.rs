@@ -1,15 +1,14 @@
 //! Tests that `finish` writes the list of leftovers.
 
-use ebb_engine::marks::paths::MarkPaths;
 use std::time::Duration;
 
 use ebb_engine::leftovers::Entry;
 use ebb_engine::log_groups::made_by_aws::LogGroup;
 use ebb_engine::marks::holder::Holder;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::migrate;
 use ebb_model::request::OnlyLeftovers;
 use ebb_store::marks;
-use ebb_store::marks::retained;
 
 use super::*;
 

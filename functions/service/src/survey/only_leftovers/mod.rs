@@ -4,8 +4,6 @@
 
 mod endings;
 
-use ebb_engine::marks::paths::MarkPaths;
-use ebb_model::ResourceId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::guardrails::self_protection::SelfProtection;
@@ -14,6 +12,7 @@ use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::leftovers::graph::graph;
 use ebb_engine::leftovers::{Entry, Kind, List, Lives};
 use ebb_engine::marks::holder::{Gone, Holder, outlasts_other_stacks};
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Need;
 use ebb_engine::retention::causes::Causes;
 use ebb_engine::retention::causes::retained_elsewhere::Retainers;
@@ -21,7 +20,7 @@ use ebb_engine::waves::LeftoverFate;
 use ebb_engine::{Graph, Guardrails, Node, RunRecord, waves};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::id::nesting;
-use ebb_model::{Millis, RequestOption, Result, Run, RunResult, StackKey, text};
+use ebb_model::{Millis, RequestOption, ResourceId, Result, Run, RunResult, StackKey, text};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::leftovers::{adoptable, saved_rows};
 use ebb_store::marks::retained;
@@ -207,8 +206,9 @@ fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
     let entries = || choice.listed.entries.values();
     let retained =
         |id: &&String| !entries().any(|entry| entry.is_named_by(&Run { retain_resources: vec![(*id).clone()], ..run.clone() }));
-    let confirmed =
-        |id: &&String| !entries().any(|entry| ResourceId::in_stack(&run.stack, id) == ResourceId::new(&run.stack, &entry.name_in_run()));
+    let confirmed = |id: &&String| {
+        !entries().any(|entry| ResourceId::in_stack(&run.stack, id) == ResourceId::new(&run.stack, &entry.name_in_run()))
+    };
     let unknown = run.retain_resources.iter().find(retained).map(|id| (RequestOption::RetainResources.field(), id));
     let Some((field, id)) =
         unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| (RequestOption::ConfirmResources.field(), id)))

@@ -12,7 +12,7 @@ mod without_state;
 use ebb_api::payload::PlanNext;
 use ebb_engine::leftovers::Entry;
 use ebb_engine::marks::holder::{Gone, OtherCopies};
-use ebb_engine::{RunRecord, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_engine::{RunRecord, Task, TaskOutcome, TaskResult};
 use ebb_model::id::execution::run_id;
 use ebb_model::{Code, Preflight, Run, StackKey};
 use ebb_store::{leftovers, lock, marks};
@@ -139,18 +139,19 @@ impl Preview {
     }
 
     async fn work(&mut self, task: &Task, record: &RunRecord) -> TaskResult {
-        let id = match &task.probe {
+        let check = task.retained_check().cloned().unwrap_or_default();
+        let id = match &check.probe {
             Some(probe) => probe.row("", &task.resource_type).physical_id.unwrap(),
             None => record.resources.get(&task.id).unwrap_or_else(|| &record.traces.log_deletes[&task.id]).physical_id.clone(),
         };
         let mut result = TaskResult::new(&task.id, task.step, TaskOutcome::Checked(Preflight::Clear));
-        if task.probe.is_some() && !self.answers {
+        if check.probe.is_some() && !self.answers {
             result.outcome = TaskOutcome::Checked(Preflight::Unknown { reason: Code::Denied.into(), message: String::new() });
-        } else if task.mode == TaskMode::CheckRetained {
+        } else if task.retained_check().is_some() {
             result.already = !self.exists(&id);
             result.created_at = self.created_at;
             result.other_copies = if result.already && task.asks_for_copies { self.copies } else { None };
-            result.callback_context = self.gone_in(&task.marks).await.to_context();
+            result.callback_context = self.gone_in(&check.marks).await.to_context();
         } else if task.resource_type == self.protected && !record.run.options.remove_protection {
             result.outcome = TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: String::new() });
         } else if !task.is_preflight() && task.resource_type == self.failing {

@@ -106,7 +106,7 @@ async fn tidy_with(fixture: &Fixture, stack: &str, options: Value, aws: Aws<'_>,
             let outcome = match task.mode {
                 TaskMode::Check if is_in(aws.gone) => refuses(Code::RecordGone),
                 TaskMode::Check if is_in(aws.claimed) => refuses(Code::Shared),
-                TaskMode::Check | TaskMode::CheckRetained => TaskOutcome::Checked(Preflight::Clear),
+                TaskMode::Check | TaskMode::CheckRetained(_) => TaskOutcome::Checked(Preflight::Clear),
                 _ if is_in(aws.failing) => TaskOutcome::Failed,
                 _ => TaskOutcome::Deleted,
             };

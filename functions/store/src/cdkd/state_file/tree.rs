@@ -1,11 +1,10 @@
 //! Reads the states of a stack's tree: for its protection, and to tell which nested stacks its teardown deletes.
 
-use ebb_model::ResourceId;
 use std::collections::BTreeMap;
 
 use ebb_engine::Fate;
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, Result, Run, RunResult, StackKey, StateDoc, root_of};
+use ebb_model::{Bucket, ResourceId, Result, Run, RunResult, StackKey, StateDoc, root_of};
 
 use crate::{at_once, lock};
 

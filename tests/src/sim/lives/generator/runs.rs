@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_model::cdkd::keys::{needed_key, retained_mark};
-use ebb_store::marks::retained::mark_of_unread;
 use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};
@@ -54,7 +54,7 @@ impl Generator {
         }
         let is_calm = self.judge(stack, |story| story.tear_down(stack, options));
         if self.story.has_state(stack) {
-            let unread_marks = STACKS.map(|other| mark_of_unread(&key_of(other)));
+            let unread_marks = STACKS.map(|other| MarkPaths::in_stack(&key_of(other)).unread_stack(&key_of(other).stack));
             self.unlisted_marks.extend(self.story.stored().into_iter().filter(|path| unread_marks.contains(path)));
         } else {
             self.oracle.ended(stack, began, delete_retained, is_calm);

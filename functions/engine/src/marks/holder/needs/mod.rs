@@ -20,7 +20,7 @@ use ebb_model::{Current, Millis, Row, Run, StackKey, root_of};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::meaning::Subject;
+use super::meaning::MarkedType;
 use super::{Holder, HolderKind, Mark, Meaning};
 use crate::Node;
 use crate::leftovers::{Entry, Kind, LOG_GROUP, Lives};
@@ -110,8 +110,8 @@ impl Holder {
     /// the type, a need for the cluster `orders` would also retain the instance `orders`.
     pub(crate) fn needing(self, marked: &Row) -> Holder {
         let is_key = marked.resource_type.starts_with("AWS::KMS::");
-        let subject = if is_key { Subject::Any } else { Subject::Type(main_type(&marked.shown_type()).to_owned()) };
-Holder { subject, ..self }
+        let marked_type = if is_key { MarkedType::Any } else { MarkedType::Type(main_type(&marked.shown_type()).to_owned()) };
+        Holder { marked_type, ..self }
     }
 
     /// Notes, for the mark of an alias, the regions in which the holder names that alias. Every region can have an alias of that
@@ -134,7 +134,7 @@ Holder { subject, ..self }
 
     /// Turns the entry into one for the mark of a whole stack whose state or list Ebb cannot read.
     pub(crate) fn for_unread_stack(self) -> Holder {
-        Holder { subject: Subject::UnreadStack, ..self }
+        Holder { marked_type: MarkedType::UnreadStack, ..self }
     }
 
     pub fn is_for_unread_stack(&self) -> bool {
@@ -145,7 +145,7 @@ Holder { subject, ..self }
     /// stack's list has it.
     pub fn for_retained_logs(run: &Run, group: &Node) -> Holder {
         let holder = Holder::new(HolderKind::Dependent, run, group, "a deployment has retained it");
-        Holder { subject: Subject::RetainedLogs, ..holder }
+        Holder { marked_type: MarkedType::RetainedLogs, ..holder }
     }
 
     pub(crate) fn is_of_retained_logs(&self) -> bool {
@@ -189,11 +189,11 @@ Holder { subject, ..self }
 
     /// Says whether the holder may need a resource of this type, and not another one with the same mark.
     pub(crate) fn may_need_type(&self, resource_type: &str) -> bool {
-        match &self.subject {
-Subject::Any => true,
-Subject::Type(marked) => marked == main_type(resource_type),
-Subject::RetainedData | Subject::RetainedLogs | Subject::UnreadStack => false,
-}
+        match &self.marked_type {
+            MarkedType::Any => true,
+            MarkedType::Type(marked) => marked == main_type(resource_type),
+            MarkedType::RetainedData | MarkedType::RetainedLogs | MarkedType::UnreadStack => false,
+        }
     }
 
     /// Says whether this entry ends when Ebb deletes a resource of this type that has the mark. The type matters because
@@ -205,7 +205,8 @@ Subject::RetainedData | Subject::RetainedLogs | Subject::UnreadStack => false,
             Meaning::RetainedData => main_type(resource_type) == main_type(&self.resource_type),
             Meaning::NeededToWork => self.may_need_type(resource_type),
             Meaning::NeededByData | Meaning::UnreadMark => {
-                self.may_need_type(resource_type) && (self.subject != Subject::Any || ebb_catalog::parts::is_store(resource_type))
+                self.may_need_type(resource_type)
+                    && (self.marked_type != MarkedType::Any || ebb_catalog::parts::is_store(resource_type))
             }
         }
     }
@@ -224,7 +225,7 @@ Subject::RetainedData | Subject::RetainedLogs | Subject::UnreadStack => false,
     /// unreadable mark covers everything, because that mark retains its resource anyway.
     pub fn covers(&self, new: &Holder) -> bool {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
-            && (self.subject == Subject::Any || self.subject == new.subject)
+            && (self.marked_type == MarkedType::Any || self.marked_type == new.marked_type)
             && (self.key.is_none() || self.key == new.key)
             && (!self.awaits_dismissal || new.awaits_dismissal)
             && (!new.is_retention() || self.is_retention() && self.stack() == new.stack())
