@@ -38,8 +38,6 @@ impl Statement {
     }
 }
 
-/// Writes a time for the reader.
-
 /// All that a person should know about it, the most important first.
 pub fn stack_outlook(stack: &ListedStack, when: When<'_>) -> Vec<Statement> {
     if let Some(deleting) = &stack.deleting {

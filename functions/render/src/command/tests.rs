@@ -121,7 +121,7 @@ fn the_terminal_has_the_command_for_leftovers_and_keeps_its_time() {
     let ebb = Ebb { name: DEFAULT_APP.into(), in_terminal: Some(InTerminal::default()), ..Ebb::default() };
     for (only, expected) in [
         (json!(true), "ebb leftovers delete S --delete-data"),
-        (json!("2026-11-30T18:00Z"), "ebb leftovers delete S '--only-leftovers=2026-11-30T18:00Z' --delete-data"),
+        (json!("2026-11-30T18:00Z"), "ebb leftovers delete S '--only-leftovers=2026-11-30T18:00:00.000Z' --delete-data"),
         (json!(false), "ebb destroy S --delete-data"),
     ] {
         let request = json!({"stack": "S", "onlyLeftovers": only, "deleteData": true});
