@@ -156,12 +156,8 @@ fn elsewhere(sweep: &Sweep, ebb: &Ebb, stacks: &[Announced]) -> String {
     let mut at_home = stacks.iter().filter(|one| one.account == own).filter_map(|one| sweep.locations.get(one.location?));
     if ebb.defaults.is_some()
         && at_home.any(|at| {
-            !ebb.place_flags(&Request {
-                bucket: at.bucket.clone().into(),
-                prefix: at.prefix.clone().into(),
-                ..Request::default()
-            })
-            .is_empty()
+            !ebb.place_flags(&Request { bucket: at.bucket.clone(), prefix: at.prefix.clone().into(), ..Request::default() })
+                .is_empty()
         })
     {
         words += " A stack whose commands name a prefix or a bucket may not be the one in the dashboard.";
