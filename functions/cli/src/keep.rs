@@ -175,10 +175,10 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
         let stop = way_to_stop(&advice::ebb(global), answer.lock_owner.as_deref());
         screen.command(&stop.effect, &stop.command);
     }
-    if reply.is_deleted {
-        if let Some(next) = words.way_back(&advice::ebb(global), place) {
-            screen.command(&next.effect, &next.command);
-        }
+    if reply.is_deleted
+        && let Some(next) = words.way_back(&advice::ebb(global), place)
+    {
+        screen.command(&next.effect, &next.command);
     }
     screen.json(&with_stack(json!(reply), words, code, &message));
     code

@@ -24,7 +24,7 @@ enum Stage {
     Started,
     /// It runs, and the command does not wait. This is its line of JSON.
     LeftRunning(serde_json::Value),
-    Ended(Ended),
+    Ended(Box<Ended>),
 }
 
 struct StackStage<'a> {
@@ -91,7 +91,7 @@ impl<'a> Ends<'a> {
         let followed = route.run(&request, wait, voice, screen).await;
         self.entries[n].took.update(|took| took + clock::since(began));
         match followed {
-            Ok(Followed::Ended(ended)) => Ok(Some(ended)),
+            Ok(Followed::Ended(ended)) => Ok(Some(*ended)),
             Ok(Followed::Running(json)) => {
                 problems::print_from_top(&screen.unsaved(ready.request.stack.as_str(), Vec::new()), screen);
                 self.set(n, Stage::LeftRunning(json));
@@ -115,7 +115,7 @@ impl<'a> Ends<'a> {
     }
 
     pub(super) fn end_on(&self, occasion: Occasion, n: usize, ended: Ended) {
-        self.set(n, Stage::Ended(self.tell(n, ended, occasion)));
+        self.set(n, Stage::Ended(self.tell(n, ended, occasion).into()));
     }
 
     fn tell(&self, n: usize, ended: Ended, occasion: Occasion) -> Ended {

@@ -124,7 +124,7 @@ async fn one_by_one(steps: &Steps<'_>, requests: &[Request]) -> Result<ExitCode>
         }
         let ended = match steps.prepare(&requests[n], plan).await? {
             Prepared::Ready(ready) => ends.run(n, &ready, steps.wait).await?,
-            Prepared::Ended(ended) => Some(ended),
+            Prepared::Ended(ended) => Some(*ended),
         };
         if let Some(ended) = ended {
             ends.end(n, ended).await;

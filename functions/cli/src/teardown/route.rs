@@ -37,7 +37,7 @@ pub(crate) enum Wait {
 pub(super) enum Followed {
     /// With the line of JSON that says so.
     Running(Value),
-    Ended(Ended),
+    Ended(Box<Ended>),
 }
 
 /// A dry run that has ended.
@@ -129,7 +129,7 @@ impl Route {
     /// `None` if it has started and the caller does not wait.
     pub(crate) async fn tear_down(&self, request: &Request, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
         match self.run(request, wait, Voice::Alone, screen).await? {
-            Followed::Ended(ended) => Ok(Some(ended)),
+            Followed::Ended(ended) => Ok(Some(*ended)),
             Followed::Running(json) => {
                 screen.json(&json);
                 Ok(None)
@@ -152,7 +152,7 @@ impl Route {
         }
         Ok(match wait {
             Wait::UntilStarted => Followed::Running(started_json(&execution.arn, &execution.request)),
-            Wait::UntilEnded => Followed::Ended(follow_with(voice, &execution, app, screen).await?),
+            Wait::UntilEnded => Followed::Ended(follow_with(voice, &execution, app, screen).await?.into()),
         })
     }
 }

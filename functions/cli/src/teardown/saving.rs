@@ -20,7 +20,7 @@ use crate::{advice, problems};
 impl Steps<'_> {
     /// Sets what the command says if it ends before the stack's teardown has started, or after that but without its answer.
     pub(super) fn note_unsaved(&self, request: &Request, has_started: bool) {
-        let words = SavingWords { ebb: &advice::ebb(self.global), request: request };
+        let words = SavingWords { ebb: &advice::ebb(self.global), request };
         self.screen.unsaved(request.stack.as_str(), if has_started { words.not_known() } else { words.nothing_saved() });
     }
 

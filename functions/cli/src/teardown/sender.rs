@@ -116,7 +116,7 @@ impl Sender {
         let ended = asked.end(&mut update).await?;
         screen.goes_on_for(stack, None);
         update(&asked.bucket).await;
-        Ok(Followed::Ended(ended))
+        Ok(Followed::Ended(ended.into()))
     }
 
     /// Without the execution's ARN there is no stop to print, because one by name could hit a namesake.

@@ -53,8 +53,8 @@ pub(super) struct Steps<'a> {
 }
 
 pub(super) enum Prepared {
-    Ready(Ready),
-    Ended(Ended),
+    Ready(Box<Ready>),
+    Ended(Box<Ended>),
 }
 
 pub(super) struct Ready {
@@ -120,7 +120,7 @@ impl Steps<'_> {
     /// Makes the `plan` unless there is one, shows it, and asks.
     pub(super) async fn prepare(&self, request: &Request, plan: Option<Plan>) -> Result<Prepared> {
         let prepared = match plan {
-            _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }),
+            _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }.into()),
             Some(plan) => self.review(request, plan, Layout::Alone)?,
             None => self.review(request, self.plan(request).await?, Layout::Alone)?,
         };
@@ -134,10 +134,10 @@ impl Steps<'_> {
     /// Shows the plan, and says whether a teardown can follow.
     pub(super) fn review(&self, request: &Request, plan: Plan, layout: Layout) -> Result<Prepared> {
         if let Some(refusal) = self.lock_refusal(&plan, request) {
-            return Ok(Prepared::Ended(refusal));
+            return Ok(Prepared::Ended(refusal.into()));
         }
         if !plan.ended.is(RunResult::DryRun) {
-            return Ok(Prepared::Ended(plan.ended));
+            return Ok(Prepared::Ended(plan.ended.into()));
         }
         let (asks, is_refused) = (self.mode == Mode::Ask, foreseen(&plan.ended, request) == RunResult::Refused.exit_code());
         // With --yes the teardown itself refuses, so that Ebb's administrator hears of it. Its plan lets it delete nothing.
@@ -146,18 +146,18 @@ impl Steps<'_> {
             self.print(&plan, request, layout);
         }
         if asks && is_refused {
-            return Ok(Prepared::Ended(as_refusal(plan.ended)));
+            return Ok(Prepared::Ended(as_refusal(plan.ended).into()));
         }
         if self.has_nothing_to_start(&plan.ended, request) {
             self.screen.text("", NOTHING_TO_START);
             let mut ended = plan.ended;
             ended.output.exit_code = foreseen(&ended, request);
-            return Ok(Prepared::Ended(ended));
+            return Ok(Prepared::Ended(ended.into()));
         }
         if !is_silent && request.is_of_leftovers() {
             show::choices(&plan.ended, request, self.global, self.screen);
         }
-        Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }))
+        Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }.into()))
     }
 
     /// Nobody should type the name for a teardown that the lock will refuse.

@@ -85,15 +85,15 @@ impl<'a> Cycle<'a> {
         let mut starts = Vec::new();
         for &n in turn {
             let prepared = match self.bound(n, self.request(n)) {
-                Some(request) => Prepared::Ready(Ready { request, is_silent: false }),
+                Some(request) => Prepared::Ready(Ready { request, is_silent: false }.into()),
                 // A second teardown without a plan could not tell a new deployment from what the first one has left.
-                None if self.last.contains_key(&n) => Prepared::Ended(self.last[&n].clone()),
+                None if self.last.contains_key(&n) => Prepared::Ended(self.last[&n].clone().into()),
                 None => self.several.prepare(&self.request(n)).await?,
             };
             match prepared {
                 Prepared::Ready(ready) => starts.push((n, ready)),
                 Prepared::Ended(ended) => {
-                    self.end_before_start(n, ended);
+                    self.end_before_start(n, *ended);
                     return Ok(());
                 }
             }
@@ -122,10 +122,10 @@ impl<'a> Cycle<'a> {
             match self.several.review(n, plan, Layout::Alone)? {
                 Prepared::Ready(ready) => {
                     steps.confirm(&asked).await?;
-                    stacks[n].agreed.replace(Some(Agreed { asked, ready }));
+                    stacks[n].agreed.replace(Some(Agreed { asked, ready: *ready }));
                 }
                 Prepared::Ended(ended) => {
-                    self.end_before_start(n, ended);
+                    self.end_before_start(n, *ended);
                     return Ok(false);
                 }
             }

@@ -112,9 +112,9 @@ impl Several<'_> {
             }
             match self.review(n, plan, Layout::InOverview)? {
                 Prepared::Ready(ready) => {
-                    self.stacks[n].agreed.replace(Some(Agreed { asked, ready }));
+                    self.stacks[n].agreed.replace(Some(Agreed { asked, ready: *ready }));
                 }
-                Prepared::Ended(ended) => ends.end(n, ended).await,
+                Prepared::Ended(ended) => ends.end(n, *ended).await,
             }
         }
         self.print_overview();
@@ -151,7 +151,7 @@ impl Several<'_> {
     /// Shows the plan, and says whether a teardown can follow.
     pub(super) fn review(&self, n: usize, plan: Plan, layout: Layout) -> Result<Prepared> {
         if self.stops_its_cycle(n, &plan) {
-            return Ok(Prepared::Ended(self.not_clean(n, plan)));
+            return Ok(Prepared::Ended(self.not_clean(n, plan).into()));
         }
         self.steps.review(&self.request_with(n, []), plan, layout)
     }

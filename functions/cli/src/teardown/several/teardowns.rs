@@ -64,13 +64,13 @@ impl Several<'_> {
 
     async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {
         let prepared = match self.stacks[n].agreed.take() {
-            Some(agreed) => Prepared::Ready(agreed.ready),
+            Some(agreed) => Prepared::Ready(agreed.ready.into()),
             None => self.prepare(&self.request_with(n, [])).await?,
         };
         let is_awaited = (0..self.stacks.len()).any(|later| self.before(later).any(|other| other == n));
         let ended = match prepared {
             Prepared::Ready(ready) => ends.run(n, &ready, if is_awaited { Wait::UntilEnded } else { self.steps.wait }).await?,
-            Prepared::Ended(ended) => Some(ended),
+            Prepared::Ended(ended) => Some(*ended),
         };
         if let Some(ended) = ended {
             self.end(n, ended, ends).await;
