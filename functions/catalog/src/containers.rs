@@ -46,7 +46,7 @@ pub enum Container {
     Archive,
 }
 
-/// `None` if a request with this `deleteData` removes nothing from the resource.
+/// Returns the kind of container that the resource is, or `None` if a request with this `deleteData` removes nothing from it.
 pub fn for_resource(name: &str, physical_id: &str, delete_data: bool) -> Option<Container> {
     match name {
         _ if find(name).guard == Some(Guard::Data) => Some(Container::Store),

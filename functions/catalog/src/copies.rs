@@ -85,6 +85,7 @@ pub fn service_of(name: &str) -> Option<&str> {
     }
 }
 
+/// Says whether the type is one of Ebb's own for a final snapshot or automated backups.
 pub fn is_copy(name: &str) -> bool {
     name.starts_with("Ebb::")
 }

@@ -75,6 +75,7 @@ pub fn deleting_more(name: &str, properties: &Map<String, Value>) -> Option<&'st
     recorded(name, properties, |effect, value| effect == DeletesMore && !is(value, "false"))
 }
 
+/// Returns the first of the type's delete options that is recorded, is neither null nor empty, and for which `applies` is true.
 fn recorded(
     name: &str,
     properties: &Map<String, Value>,
@@ -86,7 +87,7 @@ fn recorded(
         .map(|(property, _)| property)
 }
 
-/// cdkd records `false` and `"false"` alike.
+/// Says whether the value is this text, or the boolean that it spells. cdkd records `false` and `"false"` alike.
 fn is(value: &Value, text: &str) -> bool {
     *value == text || value.as_bool().is_some_and(|flag| flag.to_string() == text)
 }

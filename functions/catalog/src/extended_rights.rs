@@ -68,6 +68,8 @@ const OF_ANOTHER_SERVICE: &[&str] = &[
     "AWS::Transfer::WebApp",
 ];
 
+/// Says whether a role has this IAM action only with `ExtendedRights`: it changes something in a governing service, or is in
+/// `WIDE`.
 pub fn is_extended(action: &str) -> bool {
     let action = action.to_lowercase();
     let governs =

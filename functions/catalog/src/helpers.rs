@@ -21,7 +21,7 @@ pub struct Helper {
     pub(crate) has_files: bool,
 }
 
-/// `None` for every other type.
+/// Returns what Ebb knows about one of CDK's helpers, or `None` for every other type.
 pub fn find(name: &str) -> Option<Helper> {
     let plain = Helper { target: None, attribute: None, has_files: false };
     let with_target = |resource_type, property| Helper { target: Some(HelperTarget { resource_type, property }), ..plain };

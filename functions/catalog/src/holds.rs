@@ -72,6 +72,7 @@ pub const FREE_TEXT: &[&str] = &["Environment", "Tags"];
 /// IAM actions with which the worker reads whether a retained resource still exists, if no delete has them.
 pub(crate) const READS: &[&str] = &["ec2:DescribeSubnets", "glue:GetTable", "iam:ListAccessKeys", "s3tables:GetNamespace"];
 
+/// Says whether a resource of the type blocks the delete of what its properties name, such as its subnets.
 pub fn is_holder(name: &str) -> bool {
     HOLDERS.binary_search(&name).is_ok()
 }

@@ -212,7 +212,7 @@ macro_rules! fields {
         }
 
         impl Type {
-            /// A type that Cloud Control deletes within seconds.
+            /// Returns the entry of a type that Cloud Control deletes within seconds, with every field at its default.
             pub const fn new(name: &'static str) -> Self {
                 Type { name, $($field: $default),* }
             }
@@ -289,27 +289,27 @@ fields! {
 }
 
 impl Type {
-    /// A provider deletes it with calls of these IAM actions, in a second or two.
+    /// Declares that a provider deletes the type with calls of these IAM actions, in a second or two.
     pub const fn provider(self, actions: &'static [&'static str]) -> Self {
         Type { method: Method::Provider, actions, ..self }.duration(1, 2)
     }
 
-    /// Neither a provider nor Cloud Control deletes it.
+    /// Sets the method of a type that neither a provider nor Cloud Control deletes, and its duration to zero.
     pub(crate) const fn method(self, method: Method) -> Self {
         Type { method, ..self }.duration(0, 0)
     }
 
-    /// Seconds until half of the deletes, and until nine in ten, no longer block others.
+    /// Sets the seconds until half of the deletes, and until nine in ten, no longer block others.
     pub(crate) const fn duration(self, p50: u32, p90: u32) -> Self {
         Type { times: Times { p50, p90, ..self.times }, ..self }
     }
 
-    /// Seconds after which the delete has failed.
+    /// Sets the seconds after which the delete has failed.
     pub(crate) const fn timeout(self, timeout: u32) -> Self {
         Type { times: Times { timeout, ..self.times }, ..self }
     }
 
-    /// Another duration and timeout for resources with that property, or with that value of it.
+    /// Sets another duration and timeout for resources with that property, or with that value of it.
     pub(crate) const fn variant(
         self,
         property: &'static str,
@@ -321,7 +321,7 @@ impl Type {
         Type { variant: Some(Variant { property, value, times: Times { p50, p90, timeout } }), ..self }
     }
 
-    /// An account's quota: `deletes` of all types with this key begin within `seconds`.
+    /// Sets an account's quota: `deletes` of all types with this key begin within `seconds`.
     pub(crate) const fn rate_limit(self, key: &'static str, deletes: usize, seconds: u32) -> Self {
         Type { rate_limit: Some(RateLimit { key, deletes, seconds }), ..self }
     }
@@ -350,7 +350,8 @@ impl Type {
     }
 }
 
-/// What Ebb knows about a type. Every custom resource is a `Custom::*`.
+/// Returns what Ebb knows about a type.
+/// Every custom resource is a `Custom::*`. A type without an entry gets the defaults, and an empty name.
 pub fn find(name: &str) -> &'static Type {
     static BY_NAME: LazyLock<HashMap<&str, &Type>> = LazyLock::new(|| all().map(|entry| (entry.name, entry)).collect());
     static DEFAULT: Type = Type::new("");
@@ -389,6 +390,7 @@ pub fn part_of(name: &str) -> Option<Vec<&'static str>> {
     }
 }
 
+/// Returns every entry of the catalog. A type for which the defaults hold has none.
 pub fn all() -> impl Iterator<Item = &'static Type> {
     services::ALL.iter().copied().flatten()
 }
@@ -421,6 +423,7 @@ pub fn is_compared(name: &str) -> bool {
     find(name).compared || registry::is_compared(name)
 }
 
+/// Says whether the type has a deletion protection or a data guard, can have a final snapshot, or is marked as holding data.
 pub fn can_hold_data(name: &str) -> bool {
     let known = find(name);
     known.guard.is_some_and(|guard| guard != Guard::Contents) || known.snapshot.is_some() || known.holds_data

@@ -33,7 +33,7 @@ const NEVER_READ: &[&str] = &[
     "AWS::ServiceDiscovery::Service",
 ];
 
-/// It leaves [parts](crate::parts::is_part) out.
+/// Says whether Ebb cannot ask AWS if a resource of the type exists. It leaves [parts](crate::parts::is_part) out.
 pub fn is_never_read(name: &str) -> bool {
     NEVER_READ.contains(&name)
 }

@@ -16,6 +16,7 @@ pub fn count() -> (usize, usize) {
     (others.iter().filter(|name| rights::missing(&roles, name).is_empty()).count(), refused.len())
 }
 
+/// Returns the Markdown of the page of supported types.
 pub fn text() -> String {
     let (deletable, refused) = count();
     let mut special: Vec<&Type> = all().filter(|entry| is_special(entry)).collect();
@@ -98,6 +99,7 @@ fn is_special(entry: &Type) -> bool {
     entry.guard.is_some() || crate::has_blockers(entry.name) || entry.snapshot.is_some() || !entry.note.is_empty()
 }
 
+/// Returns the type's line in the table of special rules: what is checked, its final snapshot and its note.
 fn row(entry: &Type) -> String {
     let guard = match entry.guard {
         Some(Guard::DeletionProtection) => "deletion protection",
@@ -115,6 +117,7 @@ fn row(entry: &Type) -> String {
     format!("| `{}` |{}\n", entry.name, cells.concat())
 }
 
+/// Returns a property's line in the table of those that steer a delete.
 fn option_row(&(name, property, effect): &(&str, &str, PropertyEffect)) -> String {
     let what = match effect {
         PropertyEffect::PassedOn => "passes it on".to_owned(),
@@ -132,6 +135,7 @@ fn option_row(&(name, property, effect): &(&str, &str, PropertyEffect)) -> Strin
     format!("| `{name}` | `{property}` | {what} |\n")
 }
 
+/// Returns a Markdown table with a line of types for each service. Those that can have deletion protection are in italics.
 fn by_service<'a>(names: impl Iterator<Item = &'a str>) -> String {
     let mut services: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for name in names {

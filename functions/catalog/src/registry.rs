@@ -62,10 +62,12 @@ static LINES: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
     lines.map(|(name, text)| (name, text.trim_end_matches(','))).collect()
 });
 
+/// Returns the type's JSON in `registry.json`, unparsed, or `None` if the registry lacks the type.
 fn line(name: &str) -> Option<&'static str> {
     LINES.binary_search_by_key(&name, |(name, _)| name).ok().map(|at| LINES[at].1)
 }
 
+/// Returns what the registry says about a type, or `None` if it lacks the type.
 pub fn find(name: &str) -> Option<Registered> {
     serde_json::from_str(line(name)?).ok()
 }
@@ -97,6 +99,7 @@ pub fn is_untaggable(name: &str) -> bool {
     NAMES.contains(name)
 }
 
+/// Returns the names of all types in the registry, sorted.
 pub fn names() -> impl Iterator<Item = &'static str> {
     LINES.iter().map(|(name, _)| *name)
 }

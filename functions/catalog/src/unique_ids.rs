@@ -2,6 +2,7 @@
 //! <https://github.com/go-to-k/cdkd/blob/d878c70b/src/deployment/recorded-identity-attributes.ts>. Those of DocumentDB and Neptune
 //! are in its providers of these services.
 
+/// Returns the attribute that tells a resource of the type from a later one with the same name, or `None` if there is none.
 /// A provider returns the value that AWS has now, in the form that cdkd records.
 pub fn attribute(resource_type: &str) -> Option<&'static str> {
     Some(match resource_type {

@@ -13,6 +13,7 @@ pub(crate) fn same_region(id: &str, cx: &Cx<'_>) -> Result<()> {
     Arn::parse(id).filter(|arn| !arn.region.is_empty()).map_or(Ok(()), |arn| check_region(arn.region, cx.aws.region()))
 }
 
+/// Refuses with `WrongRegion` unless the region of an ARN is `region`.
 pub(crate) fn check_region(arn_region: &str, region: &str) -> Result<()> {
     let message = || format!("the recorded ARN is in {arn_region}, but the resource is recorded in {region}: no delete issued");
     if arn_region == region { Ok(()) } else { Err(ProviderError::refuse(Code::WrongRegion, message())) }
@@ -50,6 +51,7 @@ pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), De
     Ok(())
 }
 
+/// Says whether the first field of the type's identifier in the registry is a principal.
 fn begins_with_principal(resource_type: &str) -> bool {
     let registered = ebb_catalog::registry::find(resource_type).unwrap_or_default();
     registered.identifier.first().is_some_and(|field| field.starts_with("Principal"))
@@ -68,7 +70,8 @@ pub(crate) fn any_name_of<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Resul
     name.filter(|name| !name.is_empty()).ok_or_else(|| ProviderError::malformed_id(&format!("a name, or an ARN with {kind}")))
 }
 
-/// The same for the services whose names cannot look like a dot segment or a broken ARN.
+/// Returns the name in a recorded id like `any_name_of`, but rejects a name that looks like a dot segment or a broken ARN.
+/// It is for the services whose names cannot look like that.
 pub(crate) fn name_of<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
     let name = any_name_of(r, kind, cx)?;
     check_id(fits_path(name) && !name.starts_with("arn:"), &format!("a name, or an ARN with {kind}")).map(|()| name)

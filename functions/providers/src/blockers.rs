@@ -47,13 +47,13 @@ struct Interruption {
     bookmark: Value,
 }
 
-/// The interruption of the question, if it had one. Nothing may be decided from such an answer.
+/// Takes the interruption of the question out of `found`, if it had one. Nothing may be decided from such an answer.
 fn interruption(found: &mut [FoundBlocker<'_>]) -> Option<Interruption> {
     found.iter_mut().find_map(|found| found.interruption.take())
 }
 
 impl<'a> FoundBlocker<'a> {
-    /// `name` is for people, and fits after "it is blocked by".
+    /// Creates a blocker of this class. `name` is for people, and fits after "it is blocked by".
     pub(crate) fn new(class: Class, name: impl Into<String>) -> Self {
         let blocker = Blocker { name: name.into(), class, identity: None, explanation: None };
         FoundBlocker {
@@ -78,19 +78,20 @@ impl<'a> FoundBlocker<'a> {
         FoundBlocker::new(Class::LeftBehind, format!("{what} {physical_id}")).resource(resource_type, physical_id)
     }
 
-    /// It is a resource that a state could record. If the run records it, it is the stack's own. If another state does, or a
-    /// guardrail covers it, it is someone else's. If it stays, it is a leftover.
+    /// Identifies the blocker as a resource that a state could record. If the run records it, it is the stack's own. If another
+    /// state does, or a guardrail covers it, it is someone else's. If it stays, it is a leftover.
     pub(crate) fn resource(mut self, resource_type: &str, physical_id: impl Into<String>) -> Self {
         self.blocker.identity = Some(Identity { resource_type: resource_type.into(), physical_id: physical_id.into() });
         self
     }
 
-    /// Its tags in AWS. With CloudFormation's tag or a protect tag, it is someone else's.
+    /// Sets the tags that the blocker has in AWS. With CloudFormation's tag or a protect tag, it is someone else's.
     pub(crate) fn tagged(self, tags: Vec<(String, String)>) -> Self {
         FoundBlocker { tags, ..self }
     }
 
-    /// For a type without tags: asks CloudFormation whether it has the resource under one of these types and IDs.
+    /// Gives the blocker CloudFormation's tag if a stack of CloudFormation has it under one of these types and IDs.
+    /// This is for a type without tags. Ebb does not ask about a blocker that has no identity or that the run records.
     #[cfg(feature = "all-services")]
     pub(crate) async fn unless_of_cloudformation(self, forms: &[(&str, String)], cx: &Cx<'_>) -> Result<Self> {
         let Some(identity) = &self.blocker.identity else { return Ok(self) };
@@ -112,34 +113,35 @@ impl<'a> FoundBlocker<'a> {
         Ok(self)
     }
 
-    /// Its class once the run has deleted everything that needs the resource.
+    /// Sets the class that the blocker has at the delete, once the run has deleted everything that needs the resource.
     pub(crate) fn at_delete(self, class: Class) -> Self {
         FoundBlocker { at_delete: Some(class), ..self }
     }
 
-    /// AWS may still list it for some seconds after its delete, so a delete that it refuses looks again.
+    /// Notes that AWS may still list the blocker for some seconds after its delete, so a delete that it refuses looks again.
     pub(crate) fn may_be_stale(self) -> Self {
         FoundBlocker { may_be_stale: true, ..self }
     }
 
-    /// The whole message of its refusal.
+    /// Sets the whole message with which the blocker refuses a delete.
     pub(crate) fn explained(mut self, message: impl Into<String>) -> Self {
         self.blocker.explanation = Some(message.into());
         self
     }
 
-    /// The calls that remove it. They run behind a checked fence, may run twice, and need not wait: the question is asked again.
-    /// Without them, the type's delete removes it.
+    /// Sets the calls that remove the blocker. They run behind a checked fence, may run twice, and need not wait: the question is
+    /// asked again. Without them, the type's delete removes it.
     pub(crate) fn removed_by(self, removal: impl Future<Output = Result<()>> + Send + 'a) -> Self {
         FoundBlocker { removal: Some(Box::pin(removal)), ..self }
     }
 
-    /// Its class if its removal fails, which is then no error.
+    /// Sets the class that the blocker gets if its removal fails, which is then no error.
     pub(crate) fn if_not_removed(self, class: Class) -> Self {
         FoundBlocker { if_not_removed: Some(class), ..self }
     }
 
-    /// A role may not make a call without which AWS itself refuses the delete.
+    /// Returns an uncertain blocker for whatever a read that failed with `code` would have listed.
+    /// For example, a role may not make a call without which AWS itself refuses the delete.
     pub(crate) fn unlisted(code: &str) -> Self {
         FoundBlocker::new(Class::Uncertain, format!("something that could not be listed ({code})"))
     }
@@ -195,6 +197,8 @@ pub(crate) enum Asker {
     Delete,
 }
 
+/// Returns the classified blockers of `r`, or none if its type has no function for them.
+/// A denied read counts as an uncertain blocker, unless that function guards data.
 async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(question) = crate::services::blockers(r, cx) else { return Ok(Vec::new()) };
     let answer = async { classed(question.await?, cx).await }.await;
@@ -214,6 +218,7 @@ async fn classed<'a>(mut all: Vec<FoundBlocker<'a>>, cx: &Cx<'_>) -> Blockers<'a
     Ok(all)
 }
 
+/// Logs a denied read and turns it into one uncertain blocker.
 /// The role of an older release must still delete what it could delete before.
 pub(crate) fn warn_if_denied<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<'a> {
     match answer {
@@ -230,6 +235,7 @@ pub(crate) fn can_pass(error: &ProviderError, cx: &Cx<'_>) -> bool {
     matches!(crate::classified(error.clone(), cx.known).kind, ErrorKind::Retry { .. })
 }
 
+/// Returns the blockers as the model sees them, without their tags and removals.
 fn plain(found: &[FoundBlocker<'_>]) -> Vec<Blocker> {
     found.iter().map(|found| found.blocker.clone()).collect()
 }
@@ -261,7 +267,8 @@ pub(crate) async fn clear(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
     act(ask(r, cx).await?, r, cx).await
 }
 
-/// For a delete that reads the resource anyway, and gives what it has read to the function that the check asks, too.
+/// Fails if the blockers in `found` refuse the delete, and neither removes nor awaits any.
+/// This is for a delete that reads the resource anyway, and gives what it has read to the function that the check asks, too.
 pub(crate) async fn refuse(found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let found = classed(found, cx).await?;
     match blockers::step(&plain(&found), cx.run, r, cx.started_at, cx.clock.now()) {
@@ -270,21 +277,24 @@ pub(crate) async fn refuse(found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'
     }
 }
 
+/// Returns `error` as it is, or as one that Ebb retries for a minute if all blockers may be stale.
 fn refusal(error: DeleteError, found: &[FoundBlocker<'_>]) -> ProviderError {
     if found.iter().all(|found| found.may_be_stale) { contents::for_a_minute(error) } else { error.into() }
 }
 
-/// For a delete that AWS has refused because the resource is in use. The error names what Ebb can do nothing about.
+/// Finds the blockers after AWS has refused a delete because the resource is in use, and removes them, waits or fails.
+/// The error names what Ebb can do nothing about.
 pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     after_answer(refusal, asked_after_refusal(r, cx).await, r, cx).await
 }
 
-/// The first half of [`after_refusal`], for a delete that looks at the answer itself. A failed read does not change the refusal.
+/// Returns the blockers after a refusal, or an uncertain one if the read fails, so that this does not change the refusal.
+/// It is the first half of [`after_refusal`], for a delete that looks at the answer itself.
 pub(crate) async fn asked_after_refusal<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Vec<FoundBlocker<'a>> {
     ask(r, cx).await.unwrap_or_else(|error| vec![FoundBlocker::unlisted(crate::classified(error, cx.known).reason.name())])
 }
 
-/// The second half of [`after_refusal`].
+/// Removes or awaits the blockers in `found`, or else fails, with their names. It is the second half of [`after_refusal`].
 pub(crate) async fn after_answer(refusal: CallError, found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let refusal = in_use(refusal, &found);
     act(found, r, cx).await?.ok_or_else(|| refusal.into())
@@ -295,11 +305,14 @@ pub(crate) fn in_use(refusal: CallError, found: &[FoundBlocker<'_>]) -> CallErro
     refusal.in_use_by(names(found))
 }
 
+/// Returns the names of the blockers, apart from those that are only left behind.
 pub(crate) fn names(found: &[FoundBlocker<'_>]) -> Vec<String> {
     let blocking = found.iter().filter(|found| found.blocker.class != Class::LeftBehind);
     blocking.map(|found| found.blocker.name.clone()).collect()
 }
 
+/// Takes the next step for these blockers: fails, waits, or removes some.
+/// Returns `None` if it has nothing to wait for and has removed nothing, so that the delete can be sent.
 async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     if let Some(Interruption { error, bookmark }) = interruption(&mut found) {
         let progress = Progress::in_progress_with(AFTER_INTERRUPTION, error.message, bookmark);
@@ -352,7 +365,8 @@ async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Res
     }
 }
 
-/// The report must name what Ebb has deleted outside the stack. The name of a final snapshot comes first.
+/// Adds the blockers that Ebb has removed to a finished delete, unless that has a note or a final snapshot, which comes first.
+/// The report must name what Ebb has deleted outside the stack.
 pub(crate) fn with_note(progress: Progress, context: &CallbackContext) -> Progress {
     match (progress, context.blockers.as_ref().and_then(|cleared| cleared.removed.as_ref())) {
         (Progress::Deleted { note: None, .. }, Some(removed)) if context.final_snapshot.is_none() => {

@@ -44,6 +44,7 @@ impl ProviderError {
         ProviderError::Skip { reason, message: format!("{why}: no delete issued") }
     }
 
+    /// Returns a final error with one of Ebb's own codes.
     pub(crate) fn refuse(code: Code, message: impl Into<String>) -> Self {
         ProviderError::Ours(DeleteError::fatal(code, message))
     }
@@ -58,6 +59,7 @@ impl ProviderError {
         ProviderError::refuse(Code::InvalidResponse, what)
     }
 
+    /// Returns the error that skips a resource because its record lacks `property`.
     pub(crate) fn missing(property: &str) -> Self {
         Self::skip(Code::MissingAddress, format!("no {property} in state"))
     }
@@ -67,10 +69,13 @@ impl ProviderError {
         DeleteError::fatal(Reason::aws(code), message).into()
     }
 
+    /// Returns the code of a failed AWS call, or `None` for an error of Ebb's own.
     pub(crate) fn aws_code(&self) -> Option<&str> {
         if let ProviderError::Call(call) = self { Some(&call.code) } else { None }
     }
 
+    /// Marks a failed call as one about another resource, so that "not found" does not count as deleted.
+    /// Other errors stay the same.
     pub(crate) fn about_another_resource(self) -> Self {
         if let ProviderError::Call(call) = self { call.about_another_resource().into() } else { self }
     }
@@ -106,6 +111,7 @@ pub struct CallError {
 }
 
 impl CallError {
+    /// Says whether the error has one of these codes.
     pub(crate) fn is(&self, codes: &[&str]) -> bool {
         codes.contains(&self.code.as_str())
     }
@@ -157,6 +163,7 @@ impl<E: ProvideErrorMetadata + Error + 'static> From<SdkError<E, HttpResponse>> 
     }
 }
 
+/// Returns the error, followed by each of its causes.
 fn chain<'a>(error: &'a (dyn Error + 'static)) -> impl Iterator<Item = &'a (dyn Error + 'static)> {
     std::iter::successors(Some(error), |&e| e.source())
 }

@@ -11,7 +11,7 @@ use crate::Cx;
 use crate::call::{CallError, DeleteResult, ProviderError, Result};
 use crate::classify::is_in_use;
 
-/// `None` if the resource of the call does not exist.
+/// Turns an error with one of the type's `gone` codes into `None`, and marks any other as one about another resource.
 pub(crate) fn unless_gone<T>(answer: Result<T>, cx: &Cx<'_>) -> Result<Option<T>> {
     match answer {
         Ok(found) => Ok(Some(found)),
@@ -33,8 +33,8 @@ pub(crate) trait CallResult<T> {
     /// `Ok(None)` when the call failed with one of `codes`, which mean success for this call.
     fn ignore(self, codes: &[&str]) -> Result<Option<T>>;
 
-    /// For a call about another resource: a not-found error does not mean that the one that Ebb deletes is gone. It means that an
-    /// earlier answer is out of date, so Ebb repeats the check or the delete.
+    /// Marks an error as one about another resource, so that "not found" does not mean that the one that Ebb deletes is gone.
+    /// It means that an earlier answer is out of date, so Ebb repeats the check or the delete.
     fn about_another_resource(self) -> Result<T>;
 
     /// `Ok(None)` when the call failed: the delete continues without it. A closed fence is still an error.
@@ -43,7 +43,7 @@ pub(crate) trait CallResult<T> {
     /// `Ok(None)` when the call succeeded, and `Ok(Some(error))` when it failed because other resources use this one.
     fn in_use(self, cx: &Cx<'_>) -> Result<Option<CallError>>;
 
-    /// For the call after which the resource is deleted.
+    /// Turns the success of the call that deletes the resource into `Progress::DELETED`.
     fn deleted(self) -> DeleteResult;
 }
 

@@ -16,13 +16,14 @@ impl Cx<'_> {
         self.callback_context.requested_at.is_some()
     }
 
-    /// AWS has accepted the delete: the next call comes after `callback_delay`.
+    /// Returns the progress of a delete that AWS has accepted, with the time of that. The next call comes after `callback_delay`.
     pub(crate) fn requested(&self, callback_delay: Duration, message: impl Into<Cow<'static, str>>) -> Progress {
         let requested_at = self.callback_context.requested_at.or(Some(self.clock.now()));
         Progress::in_progress_with(callback_delay, message, CallbackContext { requested_at, ..CallbackContext::default() })
     }
 
-    /// AWS is deleting the resource, perhaps because of another request. Then it may take no final snapshot.
+    /// Returns the progress for a resource that AWS is deleting, perhaps because of another request.
+    /// Then it may take no final snapshot, so with a planned one the delete counts as accepted only if it did before.
     pub(crate) fn seen_deleting(&self, callback_delay: Duration, message: &'static str) -> Progress {
         match self.is_requested() || self.callback_context.final_snapshot.is_none() {
             true => self.requested(callback_delay, message),
@@ -30,7 +31,8 @@ impl Cx<'_> {
         }
     }
 
-    /// AWS has accepted the delete: the next call comes after the type's median time, then every ten seconds.
+    /// Returns the progress of a delete that AWS has accepted.
+    /// The next call comes after the type's median time, then every ten seconds.
     pub(crate) fn deleting(&self, message: impl Into<Cow<'static, str>>) -> Progress {
         let seconds = if self.is_requested() { 10 } else { self.known.times.p50.into() };
         self.requested(Duration::from_secs(seconds), message)
@@ -80,10 +82,12 @@ pub(crate) fn get<'a>(cx: &'a Cx<'_>, key: &str) -> Option<&'a Value> {
     cx.callback_context.provider.as_ref()?.get(key)
 }
 
+/// Returns the text that an earlier call stored under `key`, if any.
 pub(crate) fn text<'a>(cx: &'a Cx<'_>, key: &str) -> Option<&'a str> {
     get(cx, key).and_then(Value::as_str)
 }
 
+/// Returns the whole number that an earlier call stored under `key`, if any.
 pub(crate) fn number(cx: &Cx<'_>, key: &str) -> Option<u64> {
     get(cx, key)?.as_u64()
 }

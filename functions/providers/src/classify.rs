@@ -96,6 +96,8 @@ pub(crate) const PASSING_TEXTS: &[Retry] = &[
 pub(crate) const PROTECTION_TEXTS: &[&str] =
     &["delete protection", "deletion protection", "disableapitermination", "may not be terminated"];
 
+/// Turns a failed call into the error of a delete, with the kind and the remedy that the rules of `known` and of all services
+/// give. A retry waits at least as long as AWS asks, up to five minutes.
 pub(crate) fn classify(call: &CallError, known: &Type) -> DeleteError {
     if call.fence_closed {
         return DeleteError::fence_closed(&call.message);
@@ -109,6 +111,8 @@ pub(crate) fn classify(call: &CallError, known: &Type) -> DeleteError {
     DeleteError { reason, kind, message: call.message.clone(), remedy }
 }
 
+/// Decides whether a failed call means gone, protected, in use, denied, passing or final.
+/// The type's own rules come first, and an error that no rule knows is final.
 fn kind(call: &CallError, known: &Type) -> ErrorKind {
     let is_one_of = |errors: &[Match]| errors.iter().any(|error| matches(call, error));
     let retry = |wait, budget: Option<u32>| ErrorKind::Retry { after: seconds(wait), give_up: budget.map(seconds) };
@@ -163,12 +167,13 @@ fn is_not_found(code: &str) -> bool {
     ["DoesNotExist", "NonExistent", "NoSuch", "NotFound"].iter().any(|words| code.contains(words))
 }
 
-/// `text` must be in lower case.
+/// Says whether an error's code or message names a deletion protection. `text` must be in lower case.
 fn is_protection(code: &str, text: &str) -> bool {
     let prevents = text.split_once("prevent-").is_some_and(|(_, rest)| rest.contains("deletion"));
     code.starts_with("OperationNotPermitted") || prevents || PROTECTION_TEXTS.iter().any(|t| text.contains(t))
 }
 
+/// Says whether the error fits a rule of the form `CODE`, `CODE~words` or `~words`. The message may have the words in any case.
 pub(crate) fn matches(call: &CallError, rule: Match) -> bool {
     let Some((code, text)) = rule.split_once('~') else { return call.code == rule };
     (code.is_empty() || call.code == code) && call.message.to_lowercase().contains(&text.to_lowercase())

@@ -71,6 +71,7 @@ impl Strangers {
         self.found.len() > self.unnamed
     }
 
+    /// Returns a data blocker if the container certainly has a thing that is not the stack's.
     /// `what` says what they are, such as "records".
     pub(crate) fn blocker<'a>(&self, what: &str) -> Option<FoundBlocker<'a>> {
         let name = format!("{what} that do not belong to the stack");
@@ -80,12 +81,12 @@ impl Strangers {
     }
 }
 
-/// Refuses the delete of a container that is not empty.
+/// Refuses the delete of a container that is not empty, with an error that Ebb retries for a minute.
 pub(crate) fn not_empty(reason: Code, message: impl Into<String>) -> ProviderError {
     for_a_minute(DeleteError::fatal(reason, message))
 }
 
-/// AWS may still list what was deleted some seconds ago, so Ebb looks again for a minute.
+/// Turns a refusal into an error that Ebb retries for a minute, because AWS may still list what was deleted some seconds ago.
 pub(crate) fn for_a_minute(refusal: DeleteError) -> ProviderError {
     let kind = ErrorKind::Retry { after: Duration::from_secs(3), give_up: Some(Duration::from_secs(60)) };
     DeleteError { kind, ..refusal }.into()

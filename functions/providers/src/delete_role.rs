@@ -29,6 +29,7 @@ impl Cx<'_> {
     }
 }
 
+/// Says whether AWS has denied `iam:PassRole`.
 fn denies_passing(error: &impl ProvideErrorMetadata) -> bool {
     error.code().is_some_and(|code| code.starts_with("AccessDenied"))
         && error.message().is_some_and(|message| message.contains("iam:PassRole"))

@@ -50,7 +50,7 @@ impl Intercept for FenceGuard {
     }
 }
 
-/// Reads need no fence. An operation counts as a change unless its name says that it reads.
+/// Says whether an operation only reads, and so needs no fence. It counts as a change unless its name says that it reads.
 fn is_read(operation: &str) -> bool {
     ["BatchGet", "Describe", "List", "Get", "Head", "Search"].iter().any(|verb| operation.starts_with(verb))
 }

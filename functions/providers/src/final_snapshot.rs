@@ -26,12 +26,15 @@ pub(crate) fn name(id: &str, longest: usize, at: Millis) -> String {
     format!("{}{INFIX}{date}-{time}", base(id, longest))
 }
 
+/// Says whether `name` is one that Ebb or cdkd would give a final snapshot of `id`, at any time.
 pub(crate) fn is_name_of(name: &str, id: &str, longest: usize) -> bool {
     let at = name.strip_prefix(base(id, longest).as_str()).and_then(|rest| rest.strip_prefix(INFIX));
     let digits = |part: &str, count| part.len() == count && part.bytes().all(|b| b.is_ascii_digit());
     at.and_then(|at| at.split_once('-')).is_some_and(|(date, time)| digits(date, 8) && digits(time, 6))
 }
 
+/// Returns the start of a snapshot's name: the id in lower-case letters, digits and single hyphens, beginning with a letter, and
+/// cut so that the whole name fits into `longest` bytes.
 fn base(id: &str, longest: usize) -> String {
     let mut base = String::new();
     for c in id.to_lowercase().chars() {
@@ -58,6 +61,7 @@ pub(crate) fn plan(id: &str, longest: usize, cx: &Cx<'_>) -> Progress {
     plan_named(name(id, longest, cx.clock.now()))
 }
 
+/// Stores `name` in the callback context as that of the final snapshot, and asks for the next call at once.
 pub(crate) fn plan_named(name: String) -> Progress {
     let message = format!("the delete will take the final snapshot {name}");
     let context = CallbackContext { final_snapshot: Some(name), ..CallbackContext::default() };
@@ -88,6 +92,7 @@ pub(crate) enum State {
 }
 
 impl State {
+    /// Reads the status of a snapshot. A missing or unknown status counts as under way.
     pub(crate) fn from_status(status: Option<&str>) -> State {
         match status.unwrap_or_default() {
             "available" => State::Complete,
@@ -113,15 +118,18 @@ impl SnapshotInProgress {
         callback_context::read(cx)
     }
 
+    /// Starts the wait for `snapshot` at the current time.
     pub(crate) fn begun(snapshot: impl Into<String>, cx: &Cx<'_>) -> Self {
         SnapshotInProgress { snapshot: snapshot.into(), since: cx.clock.now(), missing: None }
     }
 
-    /// The next call asks for the state of the snapshot soon.
+    /// Returns the progress that stores this snapshot, so that the next call asks for its state soon.
     pub(crate) fn in_progress(&self) -> Progress {
         Progress::in_progress_with(CALLBACK_DELAY, format!("the final snapshot {} is being taken", self.snapshot), json!(self))
     }
 
+    /// Turns the state that AWS reports into the complete snapshot or a further wait. Fails if the snapshot has ended, has been
+    /// missing for two minutes, or is not complete after an hour or a longer `resourceTimeout`.
     pub(crate) fn seen(self, state: State, cx: &Cx<'_>) -> Result<Saved> {
         let now = cx.clock.now();
         let missing = matches!(state, State::Missing).then(|| self.missing.unwrap_or(now));
@@ -149,7 +157,7 @@ impl SnapshotInProgress {
     }
 }
 
-/// There is no final snapshot, so Ebb does not delete the resource.
+/// Returns the final error that there is no final snapshot, so that Ebb does not delete the resource.
 pub(crate) fn failed(message: impl Into<String>) -> ProviderError {
     ProviderError::refuse(Code::FinalSnapshotFailed, message)
 }

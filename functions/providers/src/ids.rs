@@ -7,21 +7,24 @@ use serde_json::Value;
 
 use crate::call::{ProviderError, Result};
 
+/// Returns the recorded id, or skips the resource if that is masked, empty or a dot segment. `expected` is for the message.
 pub(crate) fn physical_id<'r>(r: &'r Resource, expected: &str) -> Result<&'r str> {
     Some(unmasked_id(r)?).filter(|id| fits_path(id)).ok_or_else(|| ProviderError::malformed_id(expected))
 }
 
+/// Returns the recorded id, or an error if it is masked.
 pub(crate) fn unmasked_id(r: &Resource) -> Result<&str, Masked> {
     if is_masked(&r.physical_id) { Err(Masked { property: "physicalId".into() }) } else { Ok(&r.physical_id) }
 }
 
-/// A property without which no call can address the resource.
+/// Returns a property without which no call can address the resource, or skips the resource if it is missing, masked or
+/// unresolved.
 pub(crate) fn required<'r>(r: &'r Resource, name: &str) -> Result<&'r str> {
     optional(r, name)?.ok_or_else(|| ProviderError::missing(name))
 }
 
-/// A property of an address that has a default, such as the bus of a rule. An unresolved reference must not mean that default:
-/// the call would address another resource.
+/// Returns a property of an address that has a default, such as the bus of a rule, or `None` if it is not recorded. A masked
+/// value or an unresolved reference skips the resource. It must not mean that default: the call would address another resource.
 pub(crate) fn optional<'r>(r: &'r Resource, name: &str) -> Result<Option<&'r str>> {
     if r.properties.get(name).is_some_and(Value::is_object) {
         return Err(ProviderError::skip(
@@ -48,6 +51,7 @@ pub(crate) fn fits_path(part: &str) -> bool {
     !matches!(part, "" | "." | "..")
 }
 
+/// Splits an id at `|`. Returns `None` unless it has exactly `N` parts, none of them empty or a dot segment.
 pub(crate) fn parts<const N: usize>(id: &str) -> Option<[&str; N]> {
     let parts: Vec<&str> = id.split('|').collect();
     let parts: [&str; N] = parts.try_into().ok()?;

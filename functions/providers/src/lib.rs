@@ -245,7 +245,8 @@ impl Provider for Providers {
 }
 
 impl Providers {
-    /// Another region answers "not found" for a resource that exists, and some deletes succeed for an unknown name.
+    /// Refuses a resource that is recorded in another region than that of the clients, or whose ARN or URL is in another account
+    /// or region. Another region answers "not found" for a resource that exists, and some deletes succeed for an unknown name.
     fn check_location(&self, resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
         if resource.region != self.clients.region() {
             let message =
@@ -256,6 +257,7 @@ impl Providers {
         arn::same_location(resource, &ctx.run.account)
     }
 
+    /// Returns the context for a delete of `resource`, with the catalog's entry for its type.
     fn cx<'a>(&'a self, resource: &Resource, ctx: &'a Context<'a>) -> Cx<'a> {
         let known = ebb_catalog::find(&resource.resource_type);
         Cx {
@@ -268,6 +270,7 @@ impl Providers {
         }
     }
 
+    /// Returns what deletes the resource, or fails if nothing in this build can.
     fn method(&self, resource: &Resource, cx: &Cx<'_>) -> Result<Method, DeleteError> {
         is_in_this_build(resource, cx)?;
         delete_method(resource, &cx.run.options, self.extra_delete_policy)
@@ -311,7 +314,8 @@ fn concluded(answer: DeleteResult, known: &Type) -> Result<Progress, DeleteError
     })
 }
 
-/// The demo's worker has only some providers. Cloud Control does not replace the others, because it does not check what they check.
+/// Fails with `NoProvider` if the type needs a provider that this build lacks. The demo's worker has only some providers. Cloud
+/// Control does not replace the others, because it does not check what they check.
 fn is_in_this_build(resource: &Resource, cx: &Cx<'_>) -> Result<(), DeleteError> {
     if cx.known.method != Method::Provider || services::delete(resource, cx).is_some() {
         return Ok(());
@@ -320,6 +324,7 @@ fn is_in_this_build(resource: &Resource, cx: &Cx<'_>) -> Result<(), DeleteError>
     Err(DeleteError::fatal(Code::NoProvider, message))
 }
 
+/// Turns any error of a provider into that of a delete: a failed call by the rules of `known`, and a skip as a final error.
 fn classified(error: ProviderError, known: &Type) -> DeleteError {
     match error {
         ProviderError::Call(call) => classify(&call, known),

@@ -21,7 +21,7 @@ pub(crate) use crate::ids::{
 };
 pub(crate) use crate::{Clients, Cx, contents};
 
-/// A deletion protection that is only on or off.
+/// Returns the value of a deletion protection that is only on or off: `"on"`, or `None` if it is off.
 pub(crate) fn on(is_on: bool) -> Option<String> {
     is_on.then(|| "on".to_owned())
 }

@@ -8,7 +8,8 @@ use crate::prelude::*;
 
 const WITH_DELETE_DATA: Class = Class::MadeForIt(Needs::DeleteData);
 
-/// For what a person or a script has added. A custom resource of the stack may have done that, and then removes it, too.
+/// Returns the class of what a person or a script has added: Ebb removes it with `deleteData`.
+/// Without that option it is uncertain if a custom resource of the stack may have added it, because that then removes it, too.
 pub(crate) async fn added(cx: &Cx<'_>) -> Result<Class> {
     let is_certain = cx.run.options.delete_data || !has_handler(cx).await?;
     Ok(if is_certain { WITH_DELETE_DATA } else { Class::Uncertain })
@@ -25,7 +26,8 @@ pub(crate) async fn has_handler(cx: &Cx<'_>) -> Result<bool> {
     Ok(cx.inventory.recorded().await?.iter().any(may_remove))
 }
 
-/// For what Ebb never removes from a container. A custom resource that needs the container may remove it before the delete.
+/// Returns a blocker for what Ebb never removes from a container.
+/// In the check it is only uncertain if a custom resource that needs the container may remove it before the delete.
 pub(crate) async fn fixed<'a>(name: impl Into<String> + Send, cx: &Cx<'_>) -> Result<FoundBlocker<'a>> {
     let may_go = cx.asker == Asker::Check && cx.own_contents.is_none() && has_handler(cx).await?;
     Ok(FoundBlocker::new(if may_go { Class::Uncertain } else { Class::Fixed }, name))
@@ -39,12 +41,14 @@ pub(crate) async fn goes_first(resource_type: &str, is_it: impl Fn(&str) -> bool
     Ok(cx.asker == Asker::Check && cx.inventory.recorded().await?.iter().any(goes))
 }
 
-/// For what may end by itself, such as an execution. Without `deleteData`, the delete gives it `seconds`, or `resourceTimeout`.
+/// Returns a blocker for what may end by itself, such as an execution.
+/// With `deleteData`, Ebb may remove it. Without, the delete gives it `seconds`, or `resourceTimeout`, and then refuses.
 pub(crate) fn ending<'a>(name: String, seconds: u32, r: &Resource, cx: &Cx<'_>) -> FoundBlocker<'a> {
     let found = FoundBlocker::new(if cx.run.options.delete_data { WITH_DELETE_DATA } else { Class::Uncertain }, name);
     if has_waited(seconds, r, cx) { found.at_delete(WITH_DELETE_DATA) } else { found }
 }
 
+/// Says whether the delete has been running for `seconds`, or for as long as `resourceTimeout` says.
 pub(crate) fn has_waited(seconds: u32, r: &Resource, cx: &Cx<'_>) -> bool {
     cx.clock.now() >= end_of_wait(seconds, r, cx)
 }
@@ -55,7 +59,8 @@ pub(crate) fn end_of_wait(seconds: u32, r: &Resource, cx: &Cx<'_>) -> Millis {
 }
 
 impl FoundBlocker<'_> {
-    /// For a resource that a state can record under several types or IDs: the form that a state has, or else the first.
+    /// Identifies a blocker that a state can record under several types or IDs, by the form that a state has, or else by the
+    /// first.
     pub(crate) async fn recorded_as(self, forms: Vec<(&str, String)>, cx: &Cx<'_>) -> Result<Self> {
         let identity =
             |(resource_type, physical_id): (&str, String)| Identity { resource_type: resource_type.into(), physical_id };

@@ -18,6 +18,8 @@ fn main() -> ExitCode {
     ExitCode::SUCCESS
 }
 
+/// Writes the delete policies, the list of delete roles and the two files of supported types under `root`.
+/// The first two are written only if they have changed.
 fn write(root: &Path) -> std::io::Result<()> {
     // The crate includes these files, so a write makes Cargo build everything again.
     for (file, text) in [(rights::FILE, rights::text()?), (rights::roles::FILE, rights::roles::text())] {

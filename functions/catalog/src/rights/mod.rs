@@ -59,10 +59,12 @@ pub fn delete_role(name: &str) -> Option<u8> {
     roles::role_for_type(name)
 }
 
+/// Returns the policies that today's types need, with each action where the committed file has it.
 pub(crate) fn policies() -> DeletePolicies {
     policies_after(&serde_json::from_str(COMMITTED).unwrap_or_default())
 }
 
+/// Collects the actions of the worker and of each delete role, and puts them into policies without moving one that `before` has.
 fn policies_after(before: &Placement<'_>) -> DeletePolicies {
     let called =
         all().flat_map(|entry| entry.actions).chain(CLOUD_CONTROL).chain(crate::holds::READS).chain(crate::copies::READS);
@@ -89,6 +91,7 @@ pub(crate) fn missing(roles: &[Vec<Vec<&str>>], name: &str) -> Vec<&'static str>
     handler_actions(name).into_iter().flatten().filter(|action| !held(action)).collect()
 }
 
+/// Returns the JSON that `make types` writes to `delete-policies.json`.
 pub fn text() -> serde_json::Result<String> {
     Ok(serde_json::to_string_pretty(&policies_after(&serde_json::from_str(COMMITTED)?))? + "\n")
 }
@@ -135,7 +138,7 @@ fn placed(actions: impl IntoIterator<Item = &'static str>, before: &[Vec<&str>])
     policies
 }
 
-/// With quotes and a comma.
+/// Returns how many characters an action takes in a policy, with its quotes and a comma.
 fn size(action: &str) -> usize {
     action.len() + 3
 }

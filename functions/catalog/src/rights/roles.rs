@@ -21,14 +21,18 @@ static COMMITTED: LazyLock<Roles> = LazyLock::new(|| {
 /// It takes the whole registry to make this, so a deployed function never does.
 static ALL: LazyLock<Roles> = LazyLock::new(|| with_new_types(&COMMITTED));
 
+/// Returns the number of the type's delete role, from 1, also for a type that the file lacks so far. `None` if it has no role.
 pub(super) fn role_for_type(name: &str) -> Option<u8> {
     COMMITTED.get(name).or_else(|| ALL.get(name)).copied()
 }
 
+/// Returns the text of `delete-roles.txt`: a line for each type with the number of its role, also for new types.
 pub fn text() -> String {
     Vec::from_iter(ALL.iter().map(|(name, role)| format!("{name} {role}\n"))).concat()
 }
 
+/// Assigns a role to each type that can reach Cloud Control: the one in `before`, or else the one whose actions are then
+/// smallest.
 fn with_new_types(before: &Roles) -> Roles {
     let mut roles = Roles::new();
     let mut held: BTreeMap<u8, BTreeSet<&str>> = (1..).take(COUNT).map(|role| (role, BTreeSet::new())).collect();

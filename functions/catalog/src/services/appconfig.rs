@@ -1,5 +1,6 @@
 const VERSION: &str = "AWS::AppConfig::HostedConfigurationVersion";
 
+/// Returns the entry of a type with AppConfig's deletion protection, for which the worker calls `actions`.
 const fn protected(name: &'static str, actions: &'static [&'static str]) -> Type {
     Type::new(name)
         .calls(actions)

@@ -1,6 +1,7 @@
 use crate::copies;
 
-/// What deleted resources leave. Only a teardown with `onlyLeftovers` deletes these.
+/// Returns the entry of a snapshot or a backup that a deleted resource leaves.
+/// Only a teardown with `onlyLeftovers` deletes these.
 const fn copy(name: &'static str, actions: &'static [&'static str]) -> Type {
     // After a stop, AWS may take the snapshot when the run has already listed it.
     Type::new(name)

@@ -3,6 +3,7 @@ const FATAL: &[Match] = &["UnmodifiableEntity", "LimitExceeded"];
 const BUSY: &[Retry] = &[("EntityTemporarilyUnmodifiable", 5, MINUTE), ("ConcurrentModification", 3, MINUTE)];
 const IN_USE: &[Retry] = &[("DeleteConflict", 3, 90)];
 
+/// Returns the entry of a type of IAM that a provider deletes with `actions`, with IAM's usual rules for errors.
 const fn entry(name: &'static str, actions: &'static [&'static str]) -> Type {
     Type::new(name).provider(actions).gone(GONE).retry(BUSY).in_use(IN_USE).fatal(FATAL)
 }

@@ -38,6 +38,7 @@ pub(super) const fn cluster(name: &'static str) -> Type {
         .protected(PROTECTED)
 }
 
+/// Returns the entry of an instance of RDS, DocumentDB or Neptune, whose provider calls `actions`.
 pub(super) const fn instance(name: &'static str, actions: &'static [&'static str]) -> Type {
     Type::new(name)
         .provider(actions)
@@ -56,6 +57,7 @@ pub(super) const fn instance(name: &'static str, actions: &'static [&'static str
         .protected(PROTECTED)
 }
 
+/// Returns the entry of a subnet group of RDS, DocumentDB or Neptune.
 pub(super) const fn subnet_group(name: &'static str) -> Type {
     Type::new(name)
         .provider(&["rds:DeleteDBSubnetGroup", "rds:DescribeDBClusters", "rds:DescribeDBInstances"])

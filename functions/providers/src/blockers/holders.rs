@@ -32,6 +32,7 @@ pub(crate) async fn holder<'a>(
     Ok(FoundBlocker::new(class, name))
 }
 
+/// Says whether the error's code means that a resource does not exist.
 /// AWS may list a resource for a while after its delete, so it would be missing in every further check, too.
 fn is_about_a_missing_resource(error: &ProviderError) -> bool {
     error.aws_code().is_some_and(|code| code.contains("NotFound") || code.starts_with("NoSuch"))
@@ -47,7 +48,8 @@ pub(crate) fn are_all_awaited(found: &[FoundBlocker<'_>]) -> bool {
     !found.is_empty() && found.iter().all(|found| found.is_awaited)
 }
 
-/// For one of several reads of a question: if it fails for good, the others still count.
+/// Turns a failed call into an uncertain blocker, so that the other reads of a question still count.
+/// In the check, an error that can pass stays an error.
 pub(crate) fn or_unlisted<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<'a> {
     match answer {
         Err(ProviderError::Call(call)) if cx.asker == Asker::Delete || !can_pass(&call.clone().into(), cx) => {
@@ -68,6 +70,7 @@ async fn departing<'a>(cx: &Cx<'a>) -> Result<Vec<&'a Recorded>> {
     Ok(all.iter().filter(|recorded| recorded.course != Course::Stays || is_blocked(recorded)).collect())
 }
 
+/// Says whether the run or a stack of `goesWith` deletes a resource whose type passes `is_type`.
 async fn has_departing(is_type: fn(&str) -> bool, cx: &Cx<'_>) -> Result<bool> {
     Ok(departing(cx).await?.iter().any(|recorded| is_type(&recorded.resource_type)))
 }
@@ -78,7 +81,8 @@ pub(crate) async fn departs(resource_type: &str, id: &str, cx: &Cx<'_>) -> Resul
     Ok(departing(cx).await?.iter().any(|recorded| recorded.is(&identity)))
 }
 
-/// The class of a resource of which AWS has just said that it exists.
+/// Returns the class of a resource of which AWS has just said that it exists: `Own` if the run or a stack of `goesWith` deletes
+/// it, else `Uncertain` if it `is_ending`, else `Lasting`.
 pub(crate) async fn class_of_existing(resource_type: &str, id: &str, is_ending: bool, cx: &Cx<'_>) -> Result<Class> {
     Ok(match departs(resource_type, id, cx).await? {
         true => Class::Own,
@@ -87,7 +91,8 @@ pub(crate) async fn class_of_existing(resource_type: &str, id: &str, is_ending: 
     })
 }
 
-/// The class of an instance or the like that exists and that no state records: an Auto Scaling group may end it.
+/// Returns the class of an instance or the like that exists and that no state records.
+/// It is `Uncertain` if something that may have launched it, such as an Auto Scaling group, is deleted too, and else `Lasting`.
 pub(crate) async fn class_of_launched(cx: &Cx<'_>) -> Result<Class> {
     Ok(if has_departing(may_launch, cx).await? { Class::Uncertain } else { Class::Lasting })
 }

@@ -60,7 +60,7 @@ impl SharedReads {
         answer.clone()?.downcast().map_err(|_| ProviderError::invalid_response("two different reads have the same name"))
     }
 
-    /// The same for reads that wait for each other, because they count against one small quota.
+    /// Makes `read` at most once, like `once`, but never during another read of this kind: they count against one small quota.
     pub(crate) async fn in_turn<T: Send + Sync + 'static>(
         &self,
         name: String,

@@ -42,7 +42,9 @@ const FAULTS_OF_HANDLERS: &[&str] = &[
     "ServiceTimeout",
 ];
 
-/// `None` if no rule knows the error: it may pass, so nothing is given up for it. `is` tells whether the error is that of a rule.
+/// Returns what helps if a delete fails with this error. `is` tells whether the error is that of a rule. Returns `None` for a
+/// missing resource, a denial, a protection and a closed fence, and if no rule knows the error: it may pass, so nothing is given
+/// up for it.
 pub(crate) fn remedy(call: &CallError, kind: &ErrorKind, known: &Type, is: impl Fn(Match) -> bool) -> Option<Remedy> {
     let by_kind = match kind {
         ErrorKind::AlreadyGone | ErrorKind::Denied | ErrorKind::FenceClosed | ErrorKind::Protected => return None,

@@ -17,6 +17,7 @@ fn address(r: &Resource) -> Result<(&str, &str)> {
     Ok((id, arn.ok_or_else(|| ProviderError::unreadable_id("a certificate's ARN"))?.region))
 }
 
+/// Deletes a certificate in the region of its ARN. If it is in use, the error names its users.
 pub(crate) async fn certificate(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (id, region) = address(r)?;
     let clients = cx.aws.in_region(region);
@@ -25,6 +26,7 @@ pub(crate) async fn certificate(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     blockers::after_refusal(call, r, cx).await
 }
 
+/// Returns the resources that use the certificate, and the validation records that its delete leaves behind.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     // Cloud Control may still delete it.
     let Ok((id, region)) = address(r) else { return Ok(Vec::new()) };
@@ -37,6 +39,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found)
 }
 
+/// Returns the class of a resource that ACM lists as a user of the certificate.
 /// ACM lists a user for a while after its delete, so only the user's own service can say that it lasts.
 async fn class_of(user: &str, certificate: &str, cx: &Cx<'_>) -> Result<Class> {
     if let Some(arn) = Arn::parse(user).filter(|arn| arn.account == cx.run.account) {
@@ -53,6 +56,7 @@ async fn class_of(user: &str, certificate: &str, cx: &Cx<'_>) -> Result<Class> {
     Ok(by_any.max(Fit::Unknown).class())
 }
 
+/// Returns the certificate's validation records in the hosted zones that stay.
 /// The deployment writes a validation record into each hosted zone that the template names. The record stays, because all
 /// certificates of the account for that domain need the same one for their renewal.
 async fn left_behind<'a>(certificate: &CertificateDetail, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {

@@ -7,15 +7,18 @@ use aws_sdk_appconfig::types::DeletionProtectionCheck;
 
 use crate::prelude::*;
 
-/// `APPLY`, `BYPASS` or `ACCOUNT_DEFAULT`. Only the state has it, and Cloud Control does not pass it to its handler.
+/// Returns the recorded `DeletionProtectionCheck`: `APPLY`, `BYPASS` or `ACCOUNT_DEFAULT`.
+/// Only the state has it, and Cloud Control does not pass it to its handler.
 fn recorded(r: &Resource) -> Option<&str> {
     r.properties.get("DeletionProtectionCheck")?.as_str()
 }
 
+/// Says whether the delete may bypass the protection: the record says `BYPASS`, or `removeProtection` applies to this resource.
 fn may_bypass(r: &Resource, cx: &Cx<'_>) -> bool {
     cx.run.options.remove_protection && !cx.protection_stays || recorded(r) == Some("BYPASS")
 }
 
+/// Returns `"on"` if the record or the account's setting protects the resource, or `None` if not or if the delete may bypass it.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     if may_bypass(r, cx) {
         return Ok(None);
@@ -28,7 +31,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     Ok(on(protection.is_some_and(|protection| protection.enabled == Some(true))))
 }
 
-/// With `removeProtection`, [`protection`] finds nothing to switch off.
+/// Always fails, because AppConfig has no such switch. With `removeProtection`, [`protection`] finds nothing to switch off.
 pub(crate) fn set_protection(_: &Resource, _: &Cx<'_>, _: Option<&str>) -> impl Future<Output = Result<()>> {
     std::future::ready(Err(ProviderError::refuse(Code::Protected, "AppConfig has no switch for the protection of one resource")))
 }
@@ -42,6 +45,8 @@ pub(super) fn ids(r: &Resource) -> Result<(&str, &str)> {
     Ok((application, id))
 }
 
+/// Deletes an environment or a profile, bypassing its protection, once its blockers are cleared. Returns `None`, which leaves it
+/// to Cloud Control, if Ebb may not bypass the protection, the call is denied or the resource is missing.
 pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     if !may_bypass(r, cx) {
         return Ok(None);

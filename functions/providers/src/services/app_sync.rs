@@ -40,27 +40,31 @@ fn in_arn<'a>(resource: &'a str, kinds: &[&[&str]]) -> Option<Vec<&'a str>> {
     fits.then(|| pairs.iter().map(|[_, value]| *value).collect())
 }
 
+/// Deletes a GraphQL API, and with it all its parts.
 pub(crate) async fn graphql_api(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.appsync().delete_graphql_api().api_id(api_id(r, cx)?).send().await.deleted()
 }
 
+/// Returns the API's id from the recorded id or ARN, or skips the resource if that has another form.
 pub(super) fn api_id<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     let api = Some(name_of(r, "apis/", cx)?).filter(|api| !api.contains('/'));
     api.ok_or_else(|| ProviderError::malformed_id("an API id or ARN"))
 }
 
-/// AWS removes expired keys by itself.
+/// Deletes a key of a GraphQL API. AWS removes expired keys by itself.
 pub(crate) async fn api_key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kinds: &[&[&str]; 2] = &[&["apis"], &["apikeys", "apikey"]];
     let [api, key] = parts(r, cx, "apiId|apiKeyId", kinds, ["ApiId", "ApiKeyId"])?;
     cx.aws.appsync().delete_api_key().api_id(api).id(key).send().await.deleted()
 }
 
+/// Deletes a data source of a GraphQL API.
 pub(crate) async fn data_source(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [api, name] = parts(r, cx, "apiId|name", &[&["apis"], &["datasources"]], ["ApiId", "Name"])?;
     cx.aws.appsync().delete_data_source().api_id(api).name(name).send().await.deleted()
 }
 
+/// Deletes a resolver of a GraphQL API.
 pub(crate) async fn resolver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kinds: &[&[&str]; 3] = &[&["apis"], &["types"], &["resolvers"]];
     let [api, on, field] = parts(r, cx, "apiId|typeName|fieldName", kinds, ["ApiId", "TypeName", "FieldName"])?;

@@ -3,10 +3,13 @@
 
 use crate::prelude::*;
 
+/// Says whether `deleteData` or the recorded `RecursiveDeleteOption` allows Ebb to delete the workgroup's contents.
 fn may_empty(r: &Resource, cx: &Cx<'_>) -> bool {
     cx.run.options.delete_data || r.flag("RecursiveDeleteOption")
 }
 
+/// Deletes a workgroup with its contents. Returns `None`, which leaves it to Cloud Control, if Ebb may not empty it, it is
+/// `primary`, the call is denied or the workgroup is missing.
 pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     if !may_empty(r, cx) {
         return Ok(None);
@@ -20,6 +23,7 @@ pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
     contents::forced(cx.aws.athena().delete_work_group().work_group(name).recursive_delete_option(true).send().await, cx)
 }
 
+/// Returns a data blocker if the workgroup has contents that are not the stack's, and Ebb may not delete them.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
     if may_empty(r, cx) {

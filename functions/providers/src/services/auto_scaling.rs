@@ -40,6 +40,8 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(CALLBACK_DELAY, "the group's instances are being terminated"))
 }
 
+/// Returns the group's first protected instance, unless the request sets `removeProtection`, or else the volumes that outlast its
+/// instances. A group that is missing or being deleted has no blockers.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(group) = describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none()) else { return Ok(Vec::new()) };
     let mut found = if cx.run.options.remove_protection { Vec::new() } else { protected_instances(&group, cx).await? };
@@ -69,11 +71,14 @@ async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Block
     Ok(Vec::new())
 }
 
+/// Reads when the group was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx).await?;
     Ok(Current::created(found.and_then(|group| millis(group.created_time()?))))
 }
 
+/// Returns the group's level of deletion protection, or `None` if none prevents the delete.
+/// `prevent-force-deletion` counts only while the group has instances.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none());
     let effective = found.as_ref().and_then(|group| {
@@ -82,6 +87,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     Ok(effective.map(|level| level.as_str().to_owned()))
 }
 
+/// Sets the group's deletion protection to the level `to`, or switches it off for `None`.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let level = to.map_or(DeletionProtection::None, DeletionProtection::from);
     let update = cx.aws.autoscaling().update_auto_scaling_group().auto_scaling_group_name(name(r, cx)?);
@@ -89,12 +95,14 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
+/// Reads the group with this name, or returns `None` if it does not exist.
 async fn describe(name: &str, cx: &Cx<'_>) -> Result<Option<AutoScalingGroup>, CallError> {
     let answer = cx.aws.autoscaling().describe_auto_scaling_groups().auto_scaling_group_names(name).send().await?;
     let groups = answer.auto_scaling_groups.unwrap_or_default();
     Ok(groups.into_iter().find(|g| g.auto_scaling_group_name() == Some(name)))
 }
 
+/// Returns the group's level of deletion protection, or `None` if that is off.
 fn level(found: &AutoScalingGroup) -> Option<&DeletionProtection> {
     found.deletion_protection().filter(|level| **level != DeletionProtection::None)
 }
@@ -104,6 +112,8 @@ const RELEASED: &str = "released";
 /// A hash of the instance ids at that time. If the group has other instances now, Ebb starts again with the first one.
 const AMONG: &str = "among";
 
+/// Switches off the termination protection of each instance, and ignores failures.
+/// Returns `None` when it has tried all, or the progress from which the next call continues.
 async fn unprotect_instances(found: &AutoScalingGroup, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mut ids: Vec<&str> = found.instances().iter().filter_map(|i| i.instance_id()).collect();
     ids.sort_unstable();

@@ -11,10 +11,13 @@ const POINTS: &str = "recovery points";
 const LOCKED: &str = "the vault is locked, so AWS keeps its recovery points until they expire or the lock is removed";
 const EXPIRED: &str = "AWS Backup could not delete the vault's expired recovery points: its console shows why";
 
+/// Says whether the request allows Ebb to delete the recovery points: it sets `deleteData` and confirms the vault.
 fn may_empty(r: &Resource, cx: &Cx<'_>) -> bool {
     cx.run.options.delete_data && cx.run.confirms(r)
 }
 
+/// Returns a blocker if the vault has recovery points.
+/// Their delete needs a confirmation, and is impossible if the vault is locked.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let vault = name_of(r, "backup-vault:", cx)?;
     // For a vault that does not exist, AWS Backup denies the call, too.
@@ -27,13 +30,13 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     }])
 }
 
-/// Such a vault is always locked.
+/// Returns a blocker that nothing removes if an air-gapped vault has recovery points. Such a vault is always locked.
 pub(crate) async fn air_gapped_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let blocker = || FoundBlocker::new(Class::Fixed, POINTS).explained("AWS keeps the vault's recovery points until they expire");
     Ok(Vec::from_iter(has_points(name_of(r, "backup-vault:", cx)?, cx).await?.then(blocker)))
 }
 
-/// Points that are being deleted do not count.
+/// Says whether the vault has a recovery point that is not being deleted.
 async fn has_points(vault: &str, cx: &Cx<'_>) -> Result<bool> {
     let mut points =
         cx.aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).into_paginator().items().send();

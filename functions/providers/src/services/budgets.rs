@@ -4,7 +4,7 @@ use ebb_model::ProvisionedBy;
 
 use crate::prelude::*;
 
-/// The call needs the account id: it is the account of the run.
+/// Deletes a budget by its name. The call needs the account id: it is the account of the run.
 pub(crate) async fn budget(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // The registry does not say that its `Id` is the name.
     let name = r.properties.get("Budget").and_then(|budget| budget["BudgetName"].as_str());

@@ -15,10 +15,12 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const STALE_FOR: Duration = Duration::from_secs(60);
 const DISABLING: &str = "CloudFront is disabling the distribution at its edge locations";
 
+/// Returns the ETag of an answer, or fails with `InvalidResponse` if it has none.
 fn etag(found: Option<String>) -> Result<String> {
     found.ok_or_else(|| ProviderError::invalid_response("CloudFront answered without an ETag"))
 }
 
+/// Takes the next step in the delete of a distribution: disables it, waits until that is deployed, or deletes it.
 pub(crate) async fn distribution(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = name_of(r, "distribution/", cx)?;
     let cloudfront = cx.aws.cloudfront();
@@ -40,7 +42,8 @@ pub(crate) async fn distribution(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cloudfront.delete_distribution().id(id).if_match(etag).send().await.deleted()
 }
 
-/// UpdateDistribution replaces the whole configuration, so Ebb sends all other settings back unchanged.
+/// Disables the distribution, unless Ebb did so within the last minute.
+/// `UpdateDistribution` replaces the whole configuration, so Ebb sends all other settings back unchanged.
 async fn switch_off(id: &str, mut config: DistributionConfig, etag: String, cx: &Cx<'_>) -> DeleteResult {
     if cx.is_recent("switchedOffAt", STALE_FOR) {
         return Ok(Progress::in_progress(CALLBACK_DELAY, "Ebb disabled the distribution, but CloudFront does not show it yet"));
@@ -51,6 +54,7 @@ async fn switch_off(id: &str, mut config: DistributionConfig, etag: String, cx: 
     Ok(Progress::in_progress_with(CALLBACK_DELAY, DISABLING, json!({ "switchedOffAt": cx.clock.now() })))
 }
 
+/// Deletes an origin access identity. If it is in use, the error names the distributions that use it.
 pub(crate) async fn identity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = physical_id(r, "an origin access identity's id")?;
     let cloudfront = cx.aws.cloudfront();
@@ -61,6 +65,7 @@ pub(crate) async fn identity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     blockers::after_refusal(call, r, cx).await
 }
 
+/// Deletes an origin access control. If it is in use, the error names the distributions that use it.
 pub(crate) async fn control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = physical_id(r, "an origin access control's id")?;
     let cloudfront = cx.aws.cloudfront();

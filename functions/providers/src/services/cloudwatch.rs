@@ -5,14 +5,17 @@ use aws_sdk_cloudwatch::types::{Dimension, SingleMetricAnomalyDetector};
 
 use crate::prelude::*;
 
+/// Deletes a metric alarm or a composite alarm.
 pub(crate) async fn alarm(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.cloudwatch().delete_alarms().alarm_names(any_name_of(r, "alarm:", cx)?).send().await.deleted()
 }
 
+/// Deletes a dashboard.
 pub(crate) async fn dashboard(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.cloudwatch().delete_dashboards().dashboard_names(any_name_of(r, "dashboard/", cx)?).send().await.deleted()
 }
 
+/// Deletes an anomaly detector of a single metric, and skips one that uses metric math.
 /// A detector has no name. Its address is the metric with all dimensions. Without one of these parts, Ebb would delete
 /// another detector, so it skips a detector that is not recorded completely.
 pub(crate) async fn anomaly_detector(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -29,7 +32,8 @@ pub(crate) async fn anomaly_detector(r: &Resource, cx: &Cx<'_>) -> DeleteResult 
     cx.aws.cloudwatch().delete_anomaly_detector().single_metric_anomaly_detector(detector).send().await.deleted()
 }
 
-/// `None` if namespace, metric, statistic or a dimension is missing, masked or not a text.
+/// Builds a detector's address from its recorded metric.
+/// Returns `None` if namespace, metric, statistic or a dimension is missing, masked or not a text.
 fn detector(metric: &Map<String, Value>) -> Option<SingleMetricAnomalyDetector> {
     let text = |map: &Map<String, Value>, key: &str| {
         map.get(key).and_then(Value::as_str).filter(|t| !t.is_empty() && !is_masked(t)).map(str::to_owned)

@@ -4,10 +4,12 @@ pub(super) mod reports;
 
 use crate::prelude::*;
 
+/// Deletes a build project.
 pub(crate) async fn project(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.codebuild().delete_project().name(name_of(r, "project/", cx)?).send().await.deleted()
 }
 
+/// Reads when the project was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.codebuild().batch_get_projects().names(name_of(r, "project/", cx)?).send().await?;
     Ok(Current::created(found.projects().first().and_then(|project| project.created()).and_then(millis)))

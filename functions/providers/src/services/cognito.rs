@@ -9,6 +9,7 @@ use crate::prelude::*;
 
 const SMS_ROLE_ERRORS: &[&str] = &["InvalidSmsRoleAccessPolicyException", "InvalidSmsRoleTrustRelationshipException"];
 
+/// Deletes a user pool. If AWS refuses because it is in use, Ebb deals with its domains.
 pub(crate) async fn user_pool(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let pool = physical_id(r, "a user pool id")?;
     let answer = cx.aws.cognito().delete_user_pool().user_pool_id(pool).send().await;
@@ -21,11 +22,13 @@ async fn describe(pool: &str, cx: &Cx<'_>) -> Result<UserPoolType, CallError> {
     Ok(answer.user_pool.unwrap_or_else(|| UserPoolType::builder().build()))
 }
 
+/// Returns `"on"` if the pool has deletion protection, or `None` if not.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(physical_id(r, "a user pool id")?, cx).await?;
     Ok(on(found.deletion_protection == Some(DeletionProtectionType::Active)))
 }
 
+/// Switches the pool's deletion protection on, or off for `None`, and sends its other settings back unchanged.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let pool = physical_id(r, "a user pool id")?;
     let found = describe(pool, cx).await?;
@@ -70,6 +73,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
+/// Replaces the message of an error about the SMS role by one that names the role and says what to do.
 /// Cognito blames the trust policy also if the role is deleted: <https://github.com/awslabs/nx-plugin-for-aws/pull/631>
 fn naming_role(mut error: CallError, sms_role: Option<&str>) -> CallError {
     if error.is(SMS_ROLE_ERRORS)

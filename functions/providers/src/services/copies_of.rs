@@ -27,6 +27,7 @@ pub(super) fn are_other_keys(one: Option<&str>, other: Option<&str>) -> bool {
     one.zip(other).is_some_and(|(one, other)| one.contains(":key/") && other.contains(":key/") && one != other)
 }
 
+/// Says whether AWS has a snapshot, a backup or an image of the resource that `counted` includes.
 pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     match r.resource_type.as_str() {
         "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => super::dynamodb::backups::exist(r, counted, cx).await,
@@ -35,12 +36,15 @@ pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result
     }
 }
 
+/// Says whether the account owns an image of the instance, even a disabled one.
 async fn has_image(instance: &str, cx: &Cx<'_>) -> Result<bool> {
     let instance_filter = Filter::builder().name("source-instance-id").values(instance).build();
     let call = cx.aws.ec2().describe_images().owners("self").include_disabled(true).filters(instance_filter);
     Ok(call.into_paginator().items().send().try_next().await?.is_some())
 }
 
+/// Says whether the service's lists or AWS Backup have a copy that may need the resource's key.
+/// It is `true` for a type for which Ebb has no list of copies.
 async fn are_listed(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     unmasked_id(r)?;
     let lists = listings::read(|list| list.copies_of.contains(&r.resource_type.as_str()), cx).await?;
@@ -61,6 +65,7 @@ async fn are_listed(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool>
     may_need_its_key(&recovery_points(r, cx).await?, r, counted, cx).await
 }
 
+/// Says whether a listed copy is one of `r` that `counted` includes.
 /// A database can be renamed, and its copies then have another name but the same unique ID. One that names no source counts.
 fn is_copy_of(copy: &ListedItem, r: &Resource, counted: Counted) -> bool {
     match r.unique_id().zip(copy.source_id.as_deref()) {
@@ -70,12 +75,13 @@ fn is_copy_of(copy: &ListedItem, r: &Resource, counted: Counted) -> bool {
     }
 }
 
-/// A state can have the ARN in place of the name.
+/// Says whether `name` is that of the resource, in any case. A state can have the ARN in place of the name.
 fn has_name(r: &Resource, name: &str) -> bool {
     let short = r.physical_id.rsplit(':').next().unwrap_or_default();
     name.eq_ignore_ascii_case(&r.physical_id) || name.eq_ignore_ascii_case(short)
 }
 
+/// Says whether there is a copy for which Ebb cannot prove that it has another key than the resource.
 /// Each life of a preview can have a database with the same name and a new key. Only Redshift can change the key of one.
 async fn may_need_its_key(copies: &[FoundCopy], r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     // Only the check before a delete knows that the resource with this name is the recorded one. A mark can be about an earlier one.
@@ -89,6 +95,7 @@ async fn may_need_its_key(copies: &[FoundCopy], r: &Resource, counted: Counted, 
     Ok(copies.iter().any(|copy| !are_other_keys(copy.key.as_deref(), key)))
 }
 
+/// Returns the recovery points that AWS Backup has of a table or a database, and none for other types.
 /// DynamoDB and RDS do not promise to list what AWS Backup has made. The other services show it among their own.
 /// <https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html>
 /// <https://docs.aws.amazon.com/AmazonRDS/latest/APIReference/API_DescribeDBSnapshots.html>

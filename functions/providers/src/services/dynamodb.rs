@@ -13,6 +13,7 @@ fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     name_of(r, "table/", cx)
 }
 
+/// Deletes a table, without waiting for the end. With `deleteRetained`, it refuses one that still has replicas.
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let table = name(r, cx)?;
     // CDK's handler does not know of `deleteRetained`, so the replicas would stay without any record.
@@ -36,6 +37,7 @@ async fn describe(table: &str, aws: &Clients) -> Result<TableDescription, CallEr
     Ok(answer.table.unwrap_or_else(|| TableDescription::builder().build()))
 }
 
+/// Reads the table's creation time, unique ID and key, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx.aws).await?;
     let created_at = found.creation_date_time().and_then(millis);
@@ -43,7 +45,8 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current { key: found.sse_description.and_then(|sse| sse.kms_master_key_arn), ..current })
 }
 
-/// For people. CDK's custom resource leaves the replicas of a retained table, and so would the delete of that table.
+/// Returns a message that names the table's replicas in other regions, or `None` if it has none that stay.
+/// CDK's custom resource leaves the replicas of a retained table, and so would the delete of that table.
 pub(super) async fn replicas(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(name(r, cx)?, cx.aws).await?;
     let staying = found.replicas().iter().filter(|replica| replica.replica_status() != Some(&ReplicaStatus::Deleting));
@@ -52,15 +55,17 @@ pub(super) async fn replicas(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>
     Ok((!regions.is_empty()).then(|| format!("it has replicas in {}, which you have to delete first", regions.join(", "))))
 }
 
+/// Returns `"on"` if the table has deletion protection and is not being deleted, or else `None`.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(on(is_protected(&describe(name(r, cx)?, cx.aws).await?)))
 }
 
-/// Nothing protects a table that is being deleted.
+/// Says whether the table has deletion protection. Nothing protects a table that is being deleted.
 fn is_protected(found: &TableDescription) -> bool {
     found.deletion_protection_enabled == Some(true) && found.table_status != Some(TableStatus::Deleting)
 }
 
+/// Switches the table's deletion protection on, or off for `None`.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     protect(name(r, cx)?, to.is_some(), cx.aws, cx).await
 }
@@ -75,6 +80,7 @@ async fn protect(table: &str, on: bool, aws: &Clients, cx: &Cx<'_>) -> Result<()
     }
 }
 
+/// Counts a table that AWS calls in use as deleted if it is `DELETING`, and else asks for a retry.
 /// A table in use is being deleted, or is changing. Its status does not show every change, such as that of its key.
 async fn still_in_use(table: &str, call: CallError, cx: &Cx<'_>) -> DeleteResult {
     match describe(table, cx.aws).await?.table_status {
@@ -83,6 +89,7 @@ async fn still_in_use(table: &str, call: CallError, cx: &Cx<'_>) -> DeleteResult
     }
 }
 
+/// Turns a failed call into an error that Ebb retries every five seconds, for ten minutes.
 fn retried(call: &CallError, cx: &Cx<'_>) -> ProviderError {
     let kind = ErrorKind::Retry { after: Duration::from_secs(5), give_up: Some(Duration::from_secs(600)) };
     ProviderError::Ours(DeleteError { kind, ..classify(call, cx.known) })

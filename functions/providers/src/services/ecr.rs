@@ -22,6 +22,7 @@ async fn may_empty(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(tags.tags().iter().any(|tag| tag.key() == ALLOWED && tag.value() == "true"))
 }
 
+/// Returns the repository's name, and refuses an ARN or a URI of another region.
 /// The recorded id is a name, an ARN or a URI. A name may contain slashes too; only a URI starts with the registry.
 pub(super) fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     let id = name_of(r, "repository/", cx)?;
@@ -34,6 +35,7 @@ pub(super) fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     Some(name).filter(|name| !name.is_empty()).ok_or_else(|| ProviderError::malformed_id("a repository's name, ARN or URI"))
 }
 
+/// Deletes a repository, with its images if Ebb may delete them. Otherwise one with images is refused with `DataGuard`.
 pub(crate) async fn repository(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let may_empty = may_empty(r, cx).await?;
     cx.fence.check().await?;
@@ -44,6 +46,7 @@ pub(crate) async fn repository(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     })
 }
 
+/// Reads when the repository was created, which also tells it from another one with the same name.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.ecr().describe_repositories().repository_names(name(r, cx)?).send().await?;
     Ok(Current::identified_by_time(
@@ -52,6 +55,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     ))
 }
 
+/// Returns a data blocker if the repository has an image that Ebb may not delete.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if may_empty(r, cx).await? {
         return Ok(Vec::new());

@@ -11,6 +11,7 @@ use crate::blockers::Asker;
 use crate::blockers::holders::{awaited, or_unlisted};
 use crate::prelude::*;
 
+/// Deletes a cluster. If services or tasks block it, Ebb first stops the tasks that it may stop. The error names the rest.
 pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     name_of(r, "cluster/", cx)?;
     let cluster = r.physical_id.as_str();
@@ -34,11 +35,13 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
+/// Says whether the cluster exists and is not `INACTIVE`.
 pub(super) async fn has_cluster(name: &str, cx: &Cx<'_>) -> Result<bool> {
     let found = cx.aws.ecs().describe_clusters().clusters(name).send().await?;
     Ok(found.clusters().iter().any(|cluster| cluster.status() != Some("INACTIVE")))
 }
 
+/// Returns the cluster's services and tasks and, in the check, its container instances and capacity providers.
 /// A delete learns from AWS's refusal whether the cluster's capacity blocks it, and asks for that only then.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if cx.asker == Asker::Delete {
@@ -53,7 +56,8 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found)
 }
 
-/// What a refusal of AWS is about. Its services and tasks are ending, or Ebb could not tell whose they are.
+/// Lists what AWS's refusal is about: the cluster's services, tasks, container instances or capacity providers.
+/// Its services and tasks are ending, or Ebb could not tell whose they are.
 async fn contents<'a>(cluster: &str, refusal: &CallError, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let ecs = cx.aws.ecs();
     let (what, found) = match refusal.code.as_str() {
@@ -70,8 +74,8 @@ fn last_part(id: &str) -> &str {
     id.rsplit('/').next().unwrap_or(id)
 }
 
-/// As in CloudFormation, the task definition becomes INACTIVE, because tasks may still use it. Without a revision, the call
-/// would address another revision than the recorded one.
+/// Deregisters a revision of a task definition, and skips an id without one. As in CloudFormation, the task definition becomes
+/// INACTIVE, because tasks may still use it. Without a revision, the call would address another revision than the recorded one.
 pub(crate) async fn task_definition(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let revision = name_of(r, "task-definition/", cx)?.rsplit_once(':').map(|(_, revision)| revision);
     check_id(revision.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit())), "family:revision")?;

@@ -25,6 +25,8 @@ struct Cluster<'c> {
     vpc: &'c str,
 }
 
+/// Returns the load balancers, groups and volumes that the cluster's controllers have made, and its unrecorded node groups.
+/// If Ebb cannot tell the cluster's VPC, it returns only one uncertain blocker.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let name = name_of(r, "cluster/", cx)?;
     let Some(vpc) = vpc(r, cx).await? else {
@@ -42,6 +44,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     found.await.map_err(ProviderError::about_another_resource)
 }
 
+/// Returns the VPC of the cluster's recorded subnets, or `None` if none is recorded or AWS lists none of them.
 async fn vpc(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let recorded = match r.resource_type.as_str() {
         CDK_EKS_CLUSTER => r.properties.get("Config").map(|config| &config["resourcesVpcConfig"]["subnetIds"]),
@@ -61,8 +64,8 @@ async fn vpc(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
         .and_then(|subnet| subnet.vpc_id))
 }
 
-/// The managed node groups with running nodes. AWS does not delete a cluster that has one, and a cluster that stays still needs
-/// its load balancers.
+/// Returns the managed node groups with running nodes that the run does not record.
+/// AWS does not delete a cluster that has one, and a cluster that stays still needs its load balancers.
 async fn node_groups<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let filter = Filter::builder().name("tag:eks:cluster-name").values(cluster).build();
     let reservations = cx.aws.ec2().describe_instances().filters(filter).into_paginator().items().send().try_collect().await?;
@@ -104,6 +107,7 @@ async fn volumes<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
         .collect())
 }
 
+/// Returns the key of the tag with which Kubernetes marks a resource of this cluster.
 fn owner_tag(cluster: &str) -> String {
     format!("kubernetes.io/cluster/{cluster}")
 }
@@ -126,8 +130,9 @@ enum Owner {
 }
 
 impl Cluster<'_> {
-    /// People give the cluster's tag to their own resources, too, so that a controller finds them. A second tag names the ingress
-    /// or the service for which a controller has made one (<https://github.com/kubernetes-sigs/aws-load-balancer-controller/issues/3701>).
+    /// Says whether the tags show that a controller of this cluster has made the resource. People give the cluster's tag to their
+    /// own resources, too, so that a controller finds them. A second tag names the ingress or the service for which a controller
+    /// has made one (<https://github.com/kubernetes-sigs/aws-load-balancer-controller/issues/3701>).
     fn has_made(self, tags: &[(String, String)]) -> bool {
         let has = |key: &str| tag(tags, key).is_some();
         let by_controller = tag(tags, "elbv2.k8s.aws/cluster") == Some(self.name)
@@ -135,13 +140,14 @@ impl Cluster<'_> {
         by_controller || self.owns(tags) && has("kubernetes.io/service-name")
     }
 
+    /// Says whether the cluster's tag has the value `owned`.
     fn owns(self, tags: &[(String, String)]) -> bool {
         tag(tags, &owner_tag(self.name)) == Some("owned")
     }
 }
 
-/// For a resource with the tags of a controller. It does not block the cluster, so one that someone else has is no reason to
-/// refuse.
+/// Says whose a resource with the tags of a controller is: `Other` if a state or CloudFormation has it, `Guarded` if a guardrail
+/// covers it, and else `Controller`. It does not block the cluster, so one that someone else has is no reason to refuse.
 async fn owner(resource_type: &str, id: &str, tags: &[(String, String)], cx: &Cx<'_>) -> Result<Owner> {
     let identity = Identity { resource_type: resource_type.into(), physical_id: id.into() };
     let is_recorded = tag(tags, "aws:cloudformation:stack-name").is_some()

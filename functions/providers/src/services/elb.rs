@@ -14,6 +14,7 @@ use crate::prelude::*;
 /// The most target groups that one call describes.
 const MOST_GROUPS: usize = 20;
 
+/// Returns the recorded id if it is an ARN with `kind`, and else skips the resource.
 /// This API accepts only ARNs. The delete of an unknown target group succeeds, so the ARN must be of this region.
 fn arn<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
     name_of(r, kind, cx)?;
@@ -21,25 +22,30 @@ fn arn<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
     Arn::parse(id).map(|_| id).ok_or_else(|| ProviderError::malformed_id(&format!("an ARN with {kind}")))
 }
 
+/// Deletes a listener.
 pub(crate) async fn listener(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.elb().delete_listener().listener_arn(arn(r, "listener/", cx)?).send().await.deleted()
 }
 
+/// Deletes a load balancer, without waiting for its network interfaces.
 pub(crate) async fn load_balancer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.elb().delete_load_balancer().load_balancer_arn(arn(r, "loadbalancer/", cx)?).send().await.deleted()
 }
 
 const PROTECTION: &str = "deletion_protection.enabled";
 
+/// Returns `"on"` if the load balancer has deletion protection, or `None` if not.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     protection_of(arn(r, "loadbalancer/", cx)?, cx).await
 }
 
+/// Returns `"on"` if the load balancer with this ARN has deletion protection, or `None` if not.
 pub(super) async fn protection_of(arn: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let answer = cx.aws.elb().describe_load_balancer_attributes().load_balancer_arn(arn).send().await?;
     Ok(on(answer.attributes().iter().any(|a| a.key() == Some(PROTECTION) && a.value() == Some("true"))))
 }
 
+/// Switches the load balancer's deletion protection on, or off for `None`.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let arn = arn(r, "loadbalancer/", cx)?;
     let attribute = LoadBalancerAttribute::builder().key(PROTECTION).value(to.is_some().to_string()).build();
@@ -47,7 +53,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// Listeners and rules block the delete of the target group; registered targets do not.
+/// Deletes a target group. Listeners and rules block that; registered targets do not.
 pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = arn(r, "targetgroup/", cx)?;
     let answer = cx.aws.elb().delete_target_group().target_group_arn(arn).send().await;
@@ -97,6 +103,7 @@ async fn stops_using(balancer: &str, used: &str, cx: &Cx<'_>) -> Result<Fit> {
     Ok(by_part.max(has_part))
 }
 
+/// Says whether the recorded resource is a listener of the load balancer, or a part of one.
 /// The ARNs of listeners and rules have the name and the ID of their load balancer.
 fn is_part_of(balancer: &str, recorded: &Recorded) -> bool {
     let name = balancer.split_once(":loadbalancer").map(|(_, name)| format!("{name}/"));

@@ -6,6 +6,7 @@ use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 
+/// Returns the recorded id if it has the form `j-…`, and else skips the resource.
 /// EMR returns the same message for a malformed id as for an unknown one, which would count as deleted.
 fn id(r: &Resource) -> Result<&str> {
     let id = r.physical_id.as_str();
@@ -13,6 +14,7 @@ fn id(r: &Resource) -> Result<&str> {
     if is_id { Ok(id) } else { Err(ProviderError::malformed_id("a cluster id, j-…")) }
 }
 
+/// Terminates a cluster, and polls until it has ended.
 pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = id(r)?;
     let Some(found) = describe(id, cx).await? else { return Ok(Progress::AlreadyGone) };
@@ -26,8 +28,8 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(CALLBACK_DELAY, "the cluster is being terminated"))
 }
 
-/// EMR makes the security groups that the template does not name. All such clusters of a VPC share them, and they stay:
-/// <https://github.com/hashicorp/terraform-provider-aws/issues/27747>
+/// Returns the security groups that EMR has made for the cluster. EMR makes the security groups that the template does not name.
+/// All such clusters of a VPC share them, and they stay: <https://github.com/hashicorp/terraform-provider-aws/issues/27747>
 pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(ec2) = describe(id(r)?, cx).await?.and_then(|cluster| cluster.ec2_instance_attributes) else {
         return Ok(Vec::new());
@@ -52,6 +54,7 @@ fn state(cluster: &Cluster) -> Option<&ClusterState> {
     cluster.status().and_then(|status| status.state())
 }
 
+/// Returns `"on"` if the cluster runs and has termination protection, or else `None`.
 /// A terminated cluster still has its protection flag, but the flag has no effect any more.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let ends = [ClusterState::Terminating, ClusterState::Terminated, ClusterState::TerminatedWithErrors];
@@ -60,6 +63,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     Ok(on(runs.is_some_and(|c| c.termination_protected() == Some(true))))
 }
 
+/// Switches the cluster's termination protection on, or off for `None`.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     cx.aws.emr().set_termination_protection().job_flow_ids(id(r)?).termination_protected(to.is_some()).send().await?;
     Ok(())
@@ -74,6 +78,7 @@ fn shrinkable<'r>(r: &'r Resource, role: &str, cluster: &str) -> Option<&'r str>
     r.address(cluster).ok().flatten()
 }
 
+/// Tries to shrink a `TASK` group to zero. Any group then counts as deleted, because AWS deletes it only with its cluster.
 pub(crate) async fn instance_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(cluster) = shrinkable(r, "InstanceRole", "JobFlowId") {
         let [group] = registry_fields(r, ["InstanceGroupId"])?.unwrap_or([r.physical_id.as_str()]);
@@ -83,6 +88,7 @@ pub(crate) async fn instance_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
+/// Tries to shrink a `TASK` fleet to zero. Any fleet then counts as deleted, because AWS deletes it only with its cluster.
 pub(crate) async fn instance_fleet(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(cluster) = shrinkable(r, "InstanceFleetType", "ClusterId") {
         let [fleet] = registry_fields(r, ["InstanceFleetId"])?.unwrap_or([r.physical_id.as_str()]);

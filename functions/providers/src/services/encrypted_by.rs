@@ -38,6 +38,7 @@ const NOT_OFFERED: &[Match] = &[
     "~Access Denied to API Version",
 ];
 
+/// Lists the data in the region that reports this key by its ID or an alias, and the services whose lists are incomplete.
 pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
     let mut names = BTreeSet::from([short(unmasked_id(key)?).to_owned()]);
     let lists = listings::read(|_| true, cx).await?;
@@ -73,21 +74,25 @@ fn short(key: &str) -> &str {
     key.rsplit(':').next().unwrap_or(key).trim_start_matches("key/")
 }
 
+/// Says whether the item names its key by an alias that is not one of AWS's own.
 /// Most services report the ARN of the key, but not all promise that.
 fn reports_an_alias(stored: &ListedItem) -> bool {
     stored.key.as_deref().map(short).is_some_and(|key| key.starts_with("alias/") && !key.starts_with("alias/aws/"))
 }
 
+/// Returns the identity of the resource with this type and physical ID.
 fn identity(resource_type: &str, physical_id: &str) -> Identity {
     Identity { resource_type: resource_type.to_owned(), physical_id: physical_id.to_owned() }
 }
 
+/// Describes a listed item as encrypted data, with the resources whose delete also deletes it.
 fn encrypted(list: &List, stored: &ListedItem) -> Encrypted {
     let itself = list.types.iter().map(|name| identity(name, &stored.id));
     let deleted_with = itself.chain(stored.part_of.clone()).collect();
     Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with }
 }
 
+/// Says whether the error of a list shows that the region lacks the service. For `OFTEN_MISSING`, most client errors count.
 fn is_missing(service: &str, error: &ProviderError) -> bool {
     let ProviderError::Call(call) = error else { return false };
     if !OFTEN_MISSING.contains(&service) {
@@ -109,6 +114,7 @@ fn is_forbidden(service: &str, lists: &[(&List, Arc<ReadList>)]) -> bool {
     lists.iter().filter(|(list, _)| list.service == service).all(|(_, listing)| is_by_organization(listing))
 }
 
+/// Says why a list is incomplete: the service is not offered, the role may not read it, the error can pass, or it is final.
 fn gap(error: &ProviderError) -> Gap {
     let ProviderError::Call(call) = error else { return Gap::Unfinished };
     // The rules of the key's own type do not apply to another service.
@@ -124,6 +130,7 @@ fn gap(error: &ProviderError) -> Gap {
     }
 }
 
+/// Adds what has launched an instance, such as its Auto Scaling group, to the `deleted_with` of its volumes.
 /// A volume that ends with its instance also ends with what terminates that instance.
 async fn add_makers(found: &mut [Encrypted], cx: &Cx<'_>) -> Result<()> {
     let instances: BTreeSet<String> = found.iter().filter_map(instance_of).map(str::to_owned).collect();
@@ -147,10 +154,12 @@ async fn add_makers(found: &mut [Encrypted], cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
+/// Returns the ID of the instance with which the data is deleted, if there is one.
 fn instance_of(data: &Encrypted) -> Option<&str> {
     data.deleted_with.iter().find(|with| with.resource_type == INSTANCE).map(|instance| instance.physical_id.as_str())
 }
 
+/// Returns the Auto Scaling group, node group or EMR cluster that terminates the instance, by its tags.
 /// Other tags name what an instance can outlive, such as its launch template, its fleet or its EKS cluster.
 fn makers_of(instance: &Instance) -> Vec<Identity> {
     let tag = |key: &str| instance.tags().iter().find(|tag| tag.key() == Some(key)).and_then(|tag| tag.value());

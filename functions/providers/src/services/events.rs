@@ -39,10 +39,12 @@ fn address(r: &Resource) -> Result<RuleAddress<'_>> {
     Ok(RuleAddress { rule, bus: bus.filter(|bus| *bus != "default") })
 }
 
+/// Returns the name in a bus's ARN, or any other text as it is.
 fn bus_name(text: &str) -> &str {
     Arn::parse(text).and_then(|arn| arn.resource.strip_prefix("event-bus/")).unwrap_or(text)
 }
 
+/// Removes the targets of a rule, and deletes it.
 pub(crate) async fn rule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     let address = address(r)?;
@@ -86,13 +88,14 @@ async fn delete_rule(address: &RuleAddress<'_>, targets: &[String], cx: &Cx<'_>)
     Ok(())
 }
 
+/// Reads when the bus was created, for the comparison with its record.
 pub(crate) async fn current_bus(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.events().describe_event_bus().name(bus_name(&r.physical_id)).send().await?;
     Ok(Current::created(found.creation_time().and_then(millis)))
 }
 
-/// AWS refuses to delete a bus that has rules. With `deleteData`, Ebb deletes all rules on it. If an AWS service manages a rule,
-/// Ebb names the rule and changes nothing.
+/// Deletes an event bus, and refuses the default one. AWS refuses to delete a bus that has rules. With `deleteData`, Ebb deletes
+/// all rules on it. If an AWS service manages a rule, Ebb names the rule and changes nothing.
 pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     let bus = bus_name(&r.physical_id);
@@ -115,6 +118,7 @@ pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.events().delete_event_bus().name(bus).send().await.deleted()
 }
 
+/// Returns the rules that block a bus: those that a service manages and, without `deleteData`, those that are not the stack's.
 pub(crate) async fn bus_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let bus = bus_name(&r.physical_id);
     let answer = async { holders(bus, &rules(bus, cx).await?, cx).await }.await;
@@ -150,6 +154,7 @@ fn rule_on<'r>(bus: &str, id: &'r str) -> Option<&'r str> {
     (bus_name(recorded_bus) == bus).then_some(rule)
 }
 
+/// Says whether the run may first delete the resource for which AWS has made a managed rule. Outside the check, it is `false`.
 /// AWS deletes a managed rule with the resource for which it has made it. Only the rule of an archive has that resource's name.
 /// A discoverer or an endpoint names the bus.
 async fn goes_with_its_maker(rule: &str, bus: &str, cx: &Cx<'_>) -> Result<bool> {

@@ -27,6 +27,7 @@ const READ_BY_AGE: &[&str] = &[
     "AWS::StepFunctions::Activity",
 ];
 
+/// Asks the resource's service or Cloud Control whether it still exists. Any error but "not found" stays an error.
 pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool, DeleteError> {
     // Their providers take a snapshot, and Cloud Control does the rest.
     let ends_in_cloud_control = matches!(&*r.resource_type, "AWS::ElastiCache::ReplicationGroup" | "AWS::Redshift::Cluster");
@@ -42,12 +43,14 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool, DeleteErro
     answer.or_else(|error| if error.kind == ErrorKind::AlreadyGone { Ok(false) } else { Err(error) })
 }
 
+/// Reads the resource through Cloud Control, and returns `true`. For a missing one, it returns the error of that read.
 async fn by_cloud_control(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     same_region(&r.physical_id, cx)?;
     cloud_control::current::model(r, cx).await.map(|_| true)
 }
 
-/// The types whose delete does not read first have a read of their own.
+/// Asks the resource's own service whether it exists. A missing one gives `false` or the service's error for that. The types
+/// whose delete does not read first have a read of their own.
 async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let id = unmasked_id(r)?;
     same_region(id, cx)?;
@@ -116,6 +119,7 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     }
 }
 
+/// Says whether the recorded log role may still exist: only IAM's "not found" gives `false`.
 /// Without its role, nothing is left of API Gateway's setting but an ARN.
 async fn may_have_log_role(r: &Resource, cx: &Cx<'_>) -> bool {
     let arn = r.properties.get("CloudWatchRoleArn").and_then(Value::as_str).and_then(Arn::parse);
@@ -125,11 +129,13 @@ async fn may_have_log_role(r: &Resource, cx: &Cx<'_>) -> bool {
     !matches!(role, Ok(None))
 }
 
+/// Turns any successful read into `true`, and passes an error on.
 fn found<T>(answer: Result<T, impl Into<ProviderError>>) -> Result<bool> {
     answer.map(|_| true).map_err(Into::into)
 }
 
-/// Polls as if AWS had accepted a delete. If the resource exists, the closed fence ends the call before it changes anything.
+/// Says whether the resource exists, by polling as if AWS had accepted a delete.
+/// It fails unless the fence is closed: if the resource exists, that fence ends the call before it changes anything.
 async fn poll(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     if cx.fence.is_open() {
         return Err(ProviderError::refuse(Code::Retained, "Ebb reads a retained resource only behind a closed fence"));

@@ -8,6 +8,7 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(5);
 
 const FORCED: &str = "forced";
 
+/// Deletes a delivery stream, and polls until it is gone. If that fails because of its key, Ebb deletes it again by force.
 pub(crate) async fn delivery_stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = name_of(r, "deliverystream/", cx)?;
     // When Ebb sent the forced delete; `null` before that.
@@ -37,12 +38,14 @@ pub(crate) async fn delivery_stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Reads when the stream was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let name = name_of(r, "deliverystream/", cx)?;
     let found = cx.aws.firehose().describe_delivery_stream().delivery_stream_name(name).send().await?;
     Ok(Current::created(found.delivery_stream_description().and_then(|stream| stream.create_timestamp()).and_then(millis)))
 }
 
+/// Says whether the stream has failed because of its KMS key.
 /// Without the key, Firehose cannot retire its grant on it. A forced delete does not need that.
 fn is_key_error(found: &DeliveryStreamDescription) -> bool {
     use Failure::{DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed};

@@ -9,6 +9,7 @@ use crate::prelude::*;
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the file system is being deleted";
 
+/// Deletes a file system, and polls until it is gone. Fails if it is `FAILED` after Ebb's delete.
 pub(crate) async fn file_system(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(live) = find(&r.physical_id, cx).await? else { return Ok(Progress::AlreadyGone) };
     match live.lifecycle() {
@@ -21,7 +22,7 @@ pub(crate) async fn file_system(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// With `skipFinalSnapshot`, AWS takes no final backup.
+/// Sends the delete, and stores the ID of the final backup if AWS takes one. With `skipFinalSnapshot`, AWS takes none.
 async fn delete(live: &FileSystem, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mut call = cx.aws.fsx().delete_file_system().file_system_id(&r.physical_id).client_request_token(cx.token(r, "delete"));
     if cx.run.options.skip_final_snapshot {
@@ -44,6 +45,7 @@ async fn delete(live: &FileSystem, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress_with(CALLBACK_DELAY, DELETING, context))
 }
 
+/// Reads the file system, or returns `None` if it does not exist.
 async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<FileSystem>> {
     let answer = cx.aws.fsx().describe_file_systems().file_system_ids(id).send().await.ignore(cx.known.gone)?;
     let found = answer.and_then(|a| a.file_systems).unwrap_or_default();

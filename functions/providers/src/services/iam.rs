@@ -11,11 +11,13 @@ use crate::blockers;
 use crate::blockers::holders::awaited;
 use crate::prelude::*;
 
+/// Returns the name at the end of an ARN or a path, or the id itself.
 fn name(id: &str) -> &str {
     id.rsplit('/').next().unwrap_or(id)
 }
 
-/// As [`name`], for a type whose calls would address the caller itself if the name were empty.
+/// Returns the name as [`name`] does, but skips a masked or empty one.
+/// This is for a type whose calls would address the caller itself if the name were empty.
 fn recorded_name(r: &Resource) -> Result<&str> {
     match name(&r.physical_id) {
         id if is_masked(id) => Err(Masked { property: "physicalId".into() }.into()),

@@ -4,7 +4,7 @@
 use crate::prelude::*;
 use crate::unrecorded;
 
-/// The first attachments. The delete asks again until there are none.
+/// Returns the first 100 attachments of a policy as blockers that Ebb can remove. The delete asks again until there are none.
 pub(crate) async fn attachments<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let policy = name_of(r, "policy/", cx)?;
     let page = cx.aws.iot().list_targets_for_policy().policy_name(policy).page_size(100).send().await?;

@@ -5,6 +5,7 @@ use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(2);
 
+/// Deletes a stream with its consumers, and polls until it is gone.
 pub(crate) async fn stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = name_of(r, "stream/", cx)?;
     if !cx.is_requested() {
@@ -16,12 +17,13 @@ pub(crate) async fn stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress(CALLBACK_DELAY, "the stream is being deleted"))
 }
 
+/// Reads when the stream was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.kinesis().describe_stream_summary().stream_name(name_of(r, "stream/", cx)?).send().await?;
     Ok(Current::created(found.stream_description_summary().and_then(|stream| millis(stream.stream_creation_timestamp()))))
 }
 
-/// AWS may have deleted the consumer with its stream.
+/// Deregisters a consumer. AWS may have deleted it with its stream.
 pub(crate) async fn consumer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     check_id(r.physical_id.starts_with("arn:"), "a consumer's ARN")?;
     same_region(&r.physical_id, cx)?;

@@ -13,6 +13,7 @@ const GRANTS_END: Duration = Duration::from_secs(300);
 /// The waiting period in days for a key without a usable recorded one, as in CloudFormation. Waiting costs nothing.
 const DEFAULT_WAITING_PERIOD: i32 = 30;
 
+/// Schedules the deletion of a key after its waiting period, unless a role or a user has a grant for it.
 pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     cx.fence.check().await?;
@@ -21,13 +22,15 @@ pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     schedule.send().await.deleted()
 }
 
+/// Says whether the key exists and is not scheduled for deletion. For a missing key, it returns the error of KMS.
 pub(super) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let answer = cx.aws.kms().describe_key().key_id(&r.physical_id).send().await?;
     let state = answer.key_metadata().and_then(|key| key.key_state());
     Ok(!matches!(state, Some(KeyState::PendingDeletion | KeyState::PendingReplicaDeletion)))
 }
 
-/// Refuses a key that has such grants for longer than those of the stack's own roles last.
+/// Fails as in use while a role or a user has a grant for the key.
+/// Ebb retries that for as long as the grants of the stack's own roles last.
 async fn refuse_grants(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let by = blockers::names(&grantees(r, cx).await?);
     if by.is_empty() {
@@ -37,6 +40,7 @@ async fn refuse_grants(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     Err(DeleteError { kind, ..DeleteError::fatal(Code::HasGrants, "the key has grants") }.into())
 }
 
+/// Returns the roles and users that have a grant for the key, as blockers.
 pub(crate) async fn grants<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     same_region(&r.physical_id, cx)?;
     grantees(r, cx).await
@@ -65,11 +69,13 @@ fn waiting_period(r: &Resource) -> i32 {
     recorded_period(r).unwrap_or(DEFAULT_WAITING_PERIOD)
 }
 
+/// Returns the recorded `PendingWindowInDays`, or `None` unless it is a number from 7 to 30.
 fn recorded_period(r: &Resource) -> Option<i32> {
     integer(r, "PendingWindowInDays").filter(|days| (7..=30).contains(days))
 }
 
-/// Passes the recorded waiting period on. Without one, Cloud Control deletes the replica, and KMS waits 30 days.
+/// Schedules the deletion of a replica with its recorded waiting period.
+/// Without one, it returns `None`: Cloud Control then deletes the replica, and KMS waits 30 days.
 pub(crate) async fn replica_key(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let Some(days) = recorded_period(r) else { return Ok(None) };
     same_region(&r.physical_id, cx)?;
@@ -77,7 +83,7 @@ pub(crate) async fn replica_key(r: &Resource, cx: &Cx<'_>) -> Result<Option<Prog
     contents::forced(cx.aws.kms().schedule_key_deletion().key_id(unmasked_id(r)?).pending_window_in_days(days).send().await, cx)
 }
 
-/// KMS does not delete an alias when its key is scheduled for deletion.
+/// Deletes an alias. KMS does not delete an alias when its key is scheduled for deletion.
 pub(crate) async fn alias(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     let recorded = Arn::parse(&r.physical_id).map_or(&*r.physical_id, |arn| arn.resource);

@@ -9,11 +9,12 @@ fn group_name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     any_name_of(r, "log-group:", cx).map(|name| name.strip_suffix(":*").unwrap_or(name))
 }
 
+/// Deletes a log group with its events.
 pub(crate) async fn log_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.logs().delete_log_group().log_group_name(group_name(r, cx)?).send().await.deleted()
 }
 
-/// The call lists all groups whose name starts with this one.
+/// Reads the log group, or returns `None` if it does not exist. The call lists all groups whose name starts with this one.
 pub(super) async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>> {
     let group = group_name(r, cx)?;
     let mut pages = cx.aws.logs().describe_log_groups().log_group_name_prefix(group).into_paginator().items().send();
@@ -25,6 +26,7 @@ pub(super) async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>> 
     Ok(None)
 }
 
+/// Reads the group's creation time and identity, but nothing for a group under `/aws/`, unless it is a leftover.
 /// AWS services create their groups again when someone has deleted them. A leftover has no resource that could do that.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     if group_name(r, cx)?.starts_with("/aws/") && !super::leftovers::is_leftover(r) {
@@ -37,11 +39,12 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current::identified(r, created_at, id.as_deref()))
 }
 
-/// A missing group has no protection.
+/// Returns `"on"` if the group has deletion protection, or `None` if it has none or is missing.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(on(find(r, cx).await?.is_some_and(|group| group.deletion_protection_enabled() == Some(true))))
 }
 
+/// Switches the group's deletion protection on, or off for `None`.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let call = cx.aws.logs().put_log_group_deletion_protection().log_group_identifier(group_name(r, cx)?);
     call.deletion_protection_enabled(to.is_some()).send().await?;
@@ -60,12 +63,13 @@ fn filter(r: &Resource) -> Result<(&str, &str)> {
     }
 }
 
-/// The code is the same whether the filter or its group is missing.
+/// Deletes a metric filter. The error code is the same whether the filter or its group is missing.
 pub(crate) async fn metric_filter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (group, filter) = filter(r)?;
     cx.aws.logs().delete_metric_filter().log_group_name(group).filter_name(filter).send().await.deleted()
 }
 
+/// Deletes a subscription filter.
 pub(crate) async fn subscription_filter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (group, filter) = filter(r)?;
     cx.aws.logs().delete_subscription_filter().log_group_name(group).filter_name(filter).send().await.deleted()

@@ -72,6 +72,7 @@ type Call<'a, T> = Option<BoxFuture<'a, Result<T>>>;
 
 /// What a `set_protection` returns: nothing, or the progress if the change can need more than one call.
 trait Switched {
+    /// Returns the progress of a change that needs another call, or `None` if it is complete.
     fn progress(self) -> Option<Progress>;
 }
 
@@ -349,7 +350,8 @@ functions! {
     }
 }
 
-/// The delete of a record reads it anyway, and compares it then. The check has to make that read itself.
+/// Refuses a DNS record, or a group of them, that someone has changed in a zone that stays, unless it is confirmed. It does
+/// nothing for other types. The delete of a record reads it anyway, and compares it then. The check has to make that read itself.
 #[cfg_attr(not(feature = "all-services"), expect(unused_variables, clippy::unused_async, reason = "that build has no records"))]
 pub(crate) async fn compare_as_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     match r.resource_type.as_str() {

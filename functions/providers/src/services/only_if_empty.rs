@@ -3,7 +3,7 @@
 
 use crate::prelude::*;
 
-/// `found` is whether the container has `what`.
+/// Returns a blocker that no option removes, if `found` says that the container has `what`.
 fn fixed<'a>(found: Result<bool, impl Into<ProviderError>>, what: &str) -> Blockers<'a> {
     let blocker = || {
         FoundBlocker::new(Class::Fixed, what).explained(format!("it contains {what}, which no option deletes: remove them first"))
@@ -11,26 +11,31 @@ fn fixed<'a>(found: Result<bool, impl Into<ProviderError>>, what: &str) -> Block
     Ok(Vec::from_iter(found.map_err(Into::into)?.then(blocker)))
 }
 
+/// Returns a blocker if the public repository has images.
 pub(crate) async fn public_repository<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = cx.aws.ecrpublic().describe_images().repository_name(name_of(r, "repository/", cx)?).send().await;
     fixed(found.map(|found| !found.image_details().is_empty()), "images")
 }
 
+/// Returns a blocker if the data store has image sets.
 pub(crate) async fn imaging_datastore<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = cx.aws.medicalimaging().search_image_sets().datastore_id(name_of(r, "datastore/", cx)?).send().await;
     fixed(found.map(|found| !found.image_sets_metadata_summaries().is_empty()), "image sets")
 }
 
+/// Returns a blocker if the store has references.
 pub(crate) async fn reference_store<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = cx.aws.omics().list_references().reference_store_id(name_of(r, "referenceStore/", cx)?).send().await;
     fixed(found.map(|found| !found.references().is_empty()), "references")
 }
 
+/// Returns a blocker if the store has read sets.
 pub(crate) async fn sequence_store<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = cx.aws.omics().list_read_sets().sequence_store_id(name_of(r, "sequenceStore/", cx)?).send().await;
     fixed(found.map(|found| !found.read_sets().is_empty()), "read sets")
 }
 
+/// Returns a blocker if the domain has more repositories than the run has.
 pub(crate) async fn artifact_domain<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     name_of(r, "domain/", cx)?;
     let start = r.physical_id.replacen(":domain/", ":repository/", 1) + "/";
@@ -38,13 +43,14 @@ pub(crate) async fn artifact_domain<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bloc
     fixed(found, "repositories that do not belong to the stack")
 }
 
+/// Returns a blocker if the database has more tables than the run has.
 pub(crate) async fn timestream_database<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = has_foreign("AWS::Timestream::Table", &format!("{}|", name_of(r, "database/", cx)?), cx).await;
     fixed(found, "tables that do not belong to the stack")
 }
 
-/// Whether Cloud Control lists more resources whose identifiers begin with `start` than the run has. Its handler works with the
-/// worker's own rights.
+/// Says whether Cloud Control lists more resources whose identifiers begin with `start` than the run has.
+/// Its handler works with the worker's own rights. If it lacks one, or the run's number is unknown, the answer is `false`.
 async fn has_foreign(resource_type: &str, start: &str, cx: &Cx<'_>) -> Result<bool> {
     let Some(limit) = cx.own_contents else { return Ok(false) };
     let mut listed = cx.aws.cloudcontrol().list_resources().type_name(resource_type).into_paginator().items().send();

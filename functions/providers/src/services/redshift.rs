@@ -12,15 +12,18 @@ const MAX_WAIT: Duration = Duration::from_secs(1200);
 const TAKEN: &str = "taken";
 const AVAILABLE: &str = "available";
 
+/// Deletes a cluster through Cloud Control, after its final snapshot if it needs one.
 pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     then_delete(saved(r, cx), by_cloud_control(r, cx), r, cx).await
 }
 
+/// Reads when the cluster was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.redshift().describe_clusters().cluster_identifier(&r.physical_id).send().await?;
     Ok(Current::created(found.clusters().first().and_then(|cluster| cluster.cluster_create_time()).and_then(millis)))
 }
 
+/// Returns a blocker if the cluster needs a final snapshot and is paused.
 /// AWS takes no snapshot of a paused cluster, and Ebb does not resume one.
 pub(crate) async fn pause<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if !r.snapshot || status(&r.physical_id, cx).await?.as_deref() != Some("paused") {
@@ -30,6 +33,8 @@ pub(crate) async fn pause<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     Ok(vec![found.explained("it is paused, so AWS takes no final snapshot: resume the cluster")])
 }
 
+/// Starts the final snapshot or polls it, and then waits until the cluster is available again.
+/// A cluster that is missing or being deleted has nothing to save.
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     let id = r.physical_id.as_str();
     if let Some(under_way) = SnapshotInProgress::from_context(cx) {
@@ -48,7 +53,7 @@ async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     final_snapshot::begin(under_way(id, cx).await, create(id, cx), cx).await
 }
 
-/// Waits until the cluster is available again, and then five more seconds.
+/// Waits until the cluster is available again, and then five more seconds. After 20 minutes, it waits no longer.
 async fn wait_until_available(id: &str, name: String, cx: &Cx<'_>) -> Result<Saved> {
     if is_true(callback_context::get(cx, AVAILABLE)) {
         return Ok(Saved::In(name));
@@ -79,7 +84,7 @@ async fn status(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(status.filter(|status| !matches!(status.as_str(), "deleting" | "final-snapshot")))
 }
 
-/// `None` if the cluster does not exist any more.
+/// Starts a final snapshot that never expires, and returns its name. `None` if the cluster does not exist any more.
 async fn create(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = final_snapshot::name(id, LONGEST, cx.clock.now());
     cx.fence.check().await?;
@@ -107,6 +112,7 @@ async fn under_way(id: &str, cx: &Cx<'_>) -> Option<String> {
         .await
 }
 
+/// Reads how far the snapshot with this name is.
 async fn state(name: &str, cx: &Cx<'_>) -> Result<State> {
     let call = cx.aws.redshift().describe_cluster_snapshots().snapshot_identifier(name);
     let answer = call.send().await.ignore(&["ClusterSnapshotNotFound"]).map_err(ProviderError::about_another_resource)?;

@@ -11,6 +11,7 @@ const RECEIVER_TAG: &str = "cdkd:signal-receiver";
 const RECEIVER_DESCRIPTION: &str = "cdkd signal receiver: answers cfn-signal / cfn-init for ";
 const POLL: Duration = Duration::from_secs(5);
 
+/// Deletes the CloudFormation stack of a signal receiver, or skips it if the role may not.
 /// The planner retains a receiver that is skipped, so an older target role does not block the teardown.
 pub(crate) async fn signal_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match delete_receiver(r, cx).await {
@@ -22,6 +23,7 @@ pub(crate) async fn signal_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Cancels or awaits the receiver's update, deletes its stack, and polls until that is gone. Skips a stack that is no receiver.
 async fn delete_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = unmasked_id(r)?;
     // A name could be that of a later stack.
@@ -60,12 +62,14 @@ async fn delete_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Says whether the stack has the tag and the description of cdkd's signal receiver.
 fn is_receiver(stack: &Stack) -> bool {
     stack.tags().iter().any(|tag| tag.key() == Some(RECEIVER_TAG) && tag.value() == Some("true"))
         && stack.description().is_some_and(|text| text.starts_with(RECEIVER_DESCRIPTION))
 }
 
-/// Reads how a create has ended. Ebb does not delete what it has made: no guard and no neighbour was checked for that ID.
+/// Reads how a create has ended, and fails if it may have made something.
+/// Ebb does not delete that: no guard and no neighbour was checked for that ID.
 pub(crate) async fn pending_create(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let status = cx.aws.cloudcontrol().get_resource_request_status().request_token(unmasked_id(r)?).send().await;
     let Some(answer) = status.ignore(&["RequestTokenNotFoundException"])? else {

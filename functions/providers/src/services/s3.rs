@@ -9,10 +9,12 @@ mod object_lock;
 
 use crate::prelude::*;
 
+/// Returns the bucket's name in an ARN, or any other id as it is.
 fn name(id: &str) -> &str {
     Arn::parse(id).map_or(id, |arn| arn.resource)
 }
 
+/// Returns the bucket of a policy: the one in its id, or its property `Bucket` if the id is empty.
 fn bucket_of(r: &Resource) -> Result<&str> {
     match name(&r.physical_id) {
         "" => required(r, "Bucket"),
@@ -20,8 +22,8 @@ fn bucket_of(r: &Resource) -> Result<&str> {
     }
 }
 
-/// S3 lists objects by name and not by age, so Ebb reads the first 10,000 versions. In a larger bucket, its own date stands in for
-/// the others.
+/// Says whether the bucket has a version of an object that was written before `time`. S3 lists objects by name and not by age, so
+/// Ebb reads the first 10,000 versions. In a larger bucket, its own date stands in for the others.
 pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -> Result<bool> {
     const MOST_PAGES: usize = 10;
     let mut list = cx.aws.s3().list_object_versions().bucket(name(unmasked_id(r)?)).expected_bucket_owner(&cx.run.account);
@@ -41,6 +43,7 @@ pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -
     }
 }
 
+/// Reads the bucket's policy, for the comparison with its record.
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3().get_bucket_policy().bucket(bucket_of(r)?).expected_bucket_owner(&cx.run.account).send().await?;
     let Some(policy) = found.policy else { return Ok(Current::default()) };
@@ -49,8 +52,8 @@ pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
     Ok(Current::setting([json!({ "PolicyDocument": policy })]))
 }
 
-/// Ebb deletes the policy after the custom resource that empties the bucket, because that resource often gets its access from
-/// this policy.
+/// Deletes a bucket's policy.
+/// Ebb does that after the custom resource that empties the bucket, because that resource often gets its access from this policy.
 pub(crate) async fn bucket_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.s3().delete_bucket_policy().bucket(bucket_of(r)?).expected_bucket_owner(&cx.run.account).send().await.deleted()
 }

@@ -15,6 +15,7 @@ pub(super) fn parts<'r, const N: usize>(r: &'r Resource, expected: &str, cx: &Cx
     Ok(parts)
 }
 
+/// Deletes a namespace, after the tables that Ebb may remove.
 /// Ebb looks for tables before the delete, so that their removal does not depend on the words of a refusal.
 pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [bucket, namespace] = parts(r, "tableBucketARN|namespace", cx)?;
@@ -27,7 +28,7 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     crate::blockers::after_refusal(refusal, r, cx).await
 }
 
-/// A table's ARN does not contain the namespace, so Ebb reads it from the table.
+/// Deletes a table. A table's ARN does not contain the namespace, so Ebb reads it from the table.
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
     let (bucket, namespace, name) = if id.starts_with("arn:") && !id.contains('|') {
@@ -45,7 +46,7 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await.deleted()
 }
 
-/// Fails if the namespace or the table does not exist.
+/// Reads the namespace or the table, only to fail if it does not exist.
 pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let id = r.physical_id.as_str();
     if r.resource_type == "AWS::S3Tables::Namespace" {
@@ -60,12 +61,14 @@ pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
+/// Reads when the table bucket was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     let found = cx.aws.s3tables().get_table_bucket().table_bucket_arn(bucket).send().await?;
     Ok(Current::created(millis(found.created_at())))
 }
 
+/// Returns a data blocker if the bucket has tables that are not the stack's, unless the request sets `deleteData`.
 pub(crate) async fn table_bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     // A table is recorded by its ARN, or as `bucket|namespace|name`.
@@ -84,7 +87,8 @@ pub(crate) async fn table_bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -
     Ok(Vec::from_iter(strangers.blocker("tables")))
 }
 
-/// Deletes the tables, then the namespaces, then the bucket. Every call starts at the beginning of the list.
+/// Deletes the tables, then the namespaces, then the bucket.
+/// Without `deleteData`, it refuses a bucket that still has a table. Every call starts at the beginning of the list.
 pub(crate) async fn table_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     let mut pages = cx.aws.s3tables().list_namespaces().table_bucket_arn(bucket).into_paginator().items().send();

@@ -3,6 +3,7 @@
 
 use crate::prelude::*;
 
+/// Deletes a vector bucket with its indexes. Without `deleteData`, it refuses one that still has an index.
 /// Every call starts at the beginning of the list, because the earlier indexes are already deleted.
 pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let bucket = name_of(r, "bucket/", cx)?;
@@ -21,6 +22,7 @@ pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.s3vectors().delete_vector_bucket().vector_bucket_name(bucket).send().await.deleted()
 }
 
+/// Returns a data blocker if the bucket has indexes that are not the stack's, unless the request sets `deleteData`.
 pub(crate) async fn bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let bucket = name_of(r, "bucket/", cx)?;
     let before_name = format!(":bucket/{bucket}/index/");
@@ -37,6 +39,7 @@ pub(crate) async fn bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bloc
     Ok(Vec::from_iter(strangers.blocker("indexes")))
 }
 
+/// Reads when the vector bucket was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3vectors().get_vector_bucket().vector_bucket_name(name_of(r, "bucket/", cx)?).send().await?;
     Ok(Current::created(found.vector_bucket().and_then(|bucket| millis(bucket.creation_time()))))

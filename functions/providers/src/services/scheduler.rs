@@ -3,6 +3,8 @@
 
 use crate::prelude::*;
 
+/// Deletes a schedule.
+/// If the record has neither a group nor any properties, Ebb searches all groups, and skips an ambiguous name.
 pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (recorded, name) = name(r, cx)?;
     let mut group = recorded.map_or_else(|| group_name(r), |group| Ok(Some(group)))?.map(str::to_owned);
@@ -20,6 +22,7 @@ pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.scheduler().delete_schedule().name(name).set_group_name(group).send().await.deleted()
 }
 
+/// Reads when the schedule was created, or nothing if the record has neither a group nor any properties.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let (group, name) = name(r, cx)?;
     let group = group.or(group_name(r)?).map(str::to_owned);
@@ -53,6 +56,7 @@ async fn groups_of(name: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     Ok(found.into_iter().filter(|s| s.name() == Some(name)).filter_map(|s| s.group_name).collect())
 }
 
+/// Returns a data blocker if the group has schedules that are not the stack's, unless the request sets `deleteData`.
 /// AWS deletes all schedules in a group with it. Applications and other stacks can have created some of them.
 pub(crate) async fn group_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let group = name_of(r, "schedule-group/", cx)?;

@@ -3,6 +3,7 @@
 
 use crate::prelude::*;
 
+/// Deletes a secret at once, without a recovery window. If it has replicas, Ebb removes them first.
 pub(crate) async fn secret(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
     same_region(id, cx)?;
@@ -16,8 +17,8 @@ pub(crate) async fn secret(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// Ebb reads the regions from the service, because the recorded ones may be out of date. The removal takes a while. If no
-/// replica is left, Ebb retries the refused delete for some time.
+/// Removes the replicas of a secret whose delete AWS has refused. Ebb reads the regions from the service, because the recorded
+/// ones may be out of date. The removal takes a while. If no replica is left, Ebb retries the refused delete for some time.
 async fn remove_replicas(id: &str, refusal: CallError, cx: &Cx<'_>) -> DeleteResult {
     let found = cx.aws.secrets().describe_secret().secret_id(id).send().await?;
     let regions: Vec<String> = found.replication_status().iter().filter_map(|r| r.region()).map(str::to_owned).collect();

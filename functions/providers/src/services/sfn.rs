@@ -13,7 +13,8 @@ fn describe(arn: &str, cx: &Cx<'_>) -> DescribeStateMachineFluentBuilder {
     cx.aws.sfn().describe_state_machine().state_machine_arn(arn).included_data(IncludedData::MetadataOnly)
 }
 
-/// Reads the state machine first, because DeleteStateMachine also succeeds for a missing one. "Not found" ends the poll.
+/// Deletes a state machine, and polls until it is gone.
+/// It reads the machine first, because `DeleteStateMachine` also succeeds for a missing one. "Not found" ends the poll.
 pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = r.physical_id.as_str();
     same_region(arn, cx)?;
@@ -29,16 +30,19 @@ pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(poll())
 }
 
+/// Reads when the state machine was created, which also tells it from another one with the same name.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(&r.physical_id, cx).send().await?;
     Ok(Current::identified_by_time(r, millis(found.creation_date())))
 }
 
+/// Reads when the activity was created, for the comparison with its record.
 pub(crate) async fn current_activity(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.sfn().describe_activity().activity_arn(&r.physical_id).send().await?;
     Ok(Current::created(millis(found.creation_date())))
 }
 
+/// Deletes an activity.
 pub(crate) async fn activity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     cx.aws.sfn().delete_activity().activity_arn(&r.physical_id).send().await.deleted()

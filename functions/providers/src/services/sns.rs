@@ -8,6 +8,7 @@ use crate::{blockers, unrecorded};
 
 const ARCHIVE: &str = "its archive of messages";
 
+/// Deletes a topic.
 /// AWS refuses to delete a FIFO topic with a message archive. Ebb deletes the archive only if the request sets `deleteData`.
 pub(crate) async fn topic(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let topic = r.physical_id.as_str();
@@ -39,11 +40,13 @@ pub(crate) async fn archive<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a>
     Ok(vec![FoundBlocker::new(unrecorded::added(cx).await?, ARCHIVE)])
 }
 
+/// Returns the SNS client for the ARN's region, or for the stack's region if the ARN has none.
 fn client(arn: &Arn<'_>, cx: &Cx<'_>) -> Client {
     cx.aws.in_region(if arn.region.is_empty() { cx.aws.region() } else { arn.region }).sns().clone()
 }
 
-/// No call can remove a subscription that was never confirmed: it expires, or AWS deletes it with its topic.
+/// Deletes a subscription in the region of its ARN.
+/// One that was never confirmed counts as gone, because no call can remove it: it expires, or AWS deletes it with its topic.
 pub(crate) async fn subscription(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
     if is_unconfirmed(id) {
@@ -58,7 +61,7 @@ pub(crate) async fn subscription(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     sns.unsubscribe().subscription_arn(found).send().await.deleted()
 }
 
-/// SNS uses both forms.
+/// Says whether SNS has given `PendingConfirmation` or `pending confirmation` in place of an ARN. It uses both forms.
 fn is_unconfirmed(id: &str) -> bool {
     id.eq_ignore_ascii_case("PendingConfirmation") || id.eq_ignore_ascii_case("pending confirmation")
 }
@@ -81,7 +84,7 @@ async fn subscription_arn(r: &Resource, sns: &Client, topic_arn: &str, cx: &Cx<'
     Ok(None)
 }
 
-/// The policy of a new topic is not set by anyone.
+/// Reads the policies of the recorded topics, apart from default ones: the policy of a new topic is not set by anyone.
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let mut found = Vec::new();
     for topic in topics(r)? {
@@ -94,7 +97,8 @@ pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
     Ok(Current::setting(found))
 }
 
-/// A topic always has a policy, and AWS refuses an empty one, so Ebb replaces it by the policy of a new topic.
+/// Replaces the policy of each recorded topic by that of a new topic, because a topic always has one, and AWS refuses an empty
+/// one.
 pub(crate) async fn topic_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mut already = true;
     for topic in topics(r)? {
@@ -117,6 +121,7 @@ fn topics(r: &Resource) -> Result<Vec<&str>> {
     if are_arns { Ok(topics) } else { Err(ProviderError::malformed_id("topic ARNs joined by commas")) }
 }
 
+/// Says whether the policy is that of a new topic.
 /// The ID proves nothing: it stays when someone adds a statement. Older topics also list the action `SNS:Receive`.
 fn is_default(policy: &str, topic: &str, account: &str) -> bool {
     let plain = |text: &str| {

@@ -5,16 +5,19 @@ use ebb_model::ProvisionedBy;
 
 use crate::prelude::*;
 
+/// Deletes a queue with its messages.
 /// DeleteQueue also succeeds for the name of a queue in another region. Ebb's client always calls the recorded region.
 pub(crate) async fn queue(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.sqs().delete_queue().queue_url(&r.physical_id).send().await.deleted()
 }
 
+/// Reads when the queue was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let created = attribute(&r.physical_id, QueueAttributeName::CreatedTimestamp, cx).await?;
     Ok(Current::created(created.and_then(|seconds| seconds.parse::<u64>().ok()).map(|seconds| seconds * 1000)))
 }
 
+/// Reads one attribute of a queue, or returns `None` if it is not set.
 async fn attribute(url: &str, name: QueueAttributeName, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = cx.aws.sqs().get_queue_attributes().queue_url(url).attribute_names(name.clone()).send().await?;
     Ok(found.attributes.and_then(|mut attributes| attributes.remove(&name)))
@@ -30,6 +33,7 @@ fn queues(r: &Resource) -> Result<Vec<&str>> {
     if urls.iter().any(|url| is_masked(url)) { Err(Masked { property: "Queues".into() }.into()) } else { Ok(urls) }
 }
 
+/// Reads the policy of each recorded queue that exists and has one, for the comparison with the record.
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let mut found = Vec::new();
     for url in queues(r)? {
@@ -40,7 +44,7 @@ pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
     Ok(Current::setting(found))
 }
 
-/// A queue policy is an attribute of its queues. An empty value removes it.
+/// Removes the policy from each recorded queue. It is an attribute of the queue, which an empty value removes.
 pub(crate) async fn queue_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mut already = true;
     for url in queues(r)? {

@@ -4,12 +4,13 @@ use aws_sdk_ssm::types::ResourceTypeForTagging;
 
 use crate::prelude::*;
 
+/// Deletes a parameter.
 pub(crate) async fn parameter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     cx.aws.ssm().delete_parameter().name(name(r)?).send().await.deleted()
 }
 
-/// Asks for its tags, so that Ebb needs no right to read values.
+/// Says whether the parameter exists. It asks for its tags, so that Ebb needs no right to read values.
 pub(super) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let tags = cx.aws.ssm().list_tags_for_resource().resource_type(ResourceTypeForTagging::Parameter).resource_id(name(r)?);
     Ok(tags.send().await.ignore(&["InvalidResourceId"])?.is_some())

@@ -6,6 +6,7 @@ use crate::prelude::*;
 /// CDK's older way to delete them.
 const CLEANUP: &str = "Custom::SyntheticsAutoDeleteUnderlyingResources";
 
+/// Returns the function that a canary leaves: only if its cleanup is `OFF`, and the run has no custom resource that deletes it.
 pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if r.properties.get("ProvisionedResourceCleanup").is_none_or(|cleanup| cleanup != "OFF")
         || cx.inventory.recorded().await?.iter().any(|recorded| recorded.resource_type == CLEANUP)

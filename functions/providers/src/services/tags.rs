@@ -38,6 +38,8 @@ const OF_EC2: [(&str, &str); 18] = [
     ("Volume", "volume"),
 ];
 
+/// Reads the tags that the resource has in AWS.
+/// A type without tags has none. If it needs an ARN and has none, it fails, except for a leftover that the request confirms.
 pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
     let id = unmasked_id(r)?;
     #[cfg(feature = "all-services")]
@@ -90,6 +92,7 @@ pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
     }
 }
 
+/// Reads the tags of an ARN from the tagging API, which has none for an unknown one.
 /// The answer leaves out a resource without tags.
 pub(super) async fn by_arn(arn: &str, cx: &Cx<'_>) -> Result<Tags> {
     let found = cx.aws.tagging().get_resources().resource_arn_list(arn).send().await.about_another_resource()?;
@@ -97,7 +100,8 @@ pub(super) async fn by_arn(arn: &str, cx: &Cx<'_>) -> Result<Tags> {
     Ok(tags.map(|it| tag(Some(it.key()), Some(it.value()))).collect())
 }
 
-/// From its ID, from the form that ARNs of its type have, or from its entry.
+/// Returns the resource's ARN: from its ID, from the form that ARNs of its type have, or from its recorded attributes.
+/// `None` if none of these gives one.
 pub(super) fn arn_of(r: &Resource, cx: &Cx<'_>) -> Option<String> {
     let id = r.physical_id.trim_end_matches(":*");
     let made = |service: &str, kind: &str| Some(arn_in(cx, service, &format!("{kind}{}", folded(&r.resource_type, id))));
@@ -136,10 +140,12 @@ fn arn_in(cx: &Cx<'_>, service: &str, resource: &str) -> String {
     format!("arn:{}:{service}:{}:{}:{resource}", partition(cx), cx.aws.region(), cx.run.account)
 }
 
+/// Returns the partition of the run's execution, or `aws` if that is no ARN.
 fn partition<'a>(cx: &'a Cx<'_>) -> &'a str {
     Arn::parse(&cx.run.execution).map_or("aws", |arn| arn.partition)
 }
 
+/// Returns a tag as a pair, with an empty text for a missing key or value.
 pub(super) fn tag(key: Option<&str>, value: Option<&str>) -> (String, String) {
     (key.unwrap_or_default().to_owned(), value.unwrap_or_default().to_owned())
 }

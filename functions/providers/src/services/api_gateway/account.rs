@@ -20,6 +20,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.apigateway().update_account().patch_operations(clear).send().await.deleted()
 }
 
+/// Says whether the account's setting still has the recorded role. It is `false` if no role is recorded.
 async fn is_in_force(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let Some(role) = optional(r, "CloudWatchRoleArn")? else { return Ok(false) };
     Ok(cx.aws.apigateway().get_account().send().await?.cloudwatch_role_arn() == Some(role))
@@ -40,6 +41,7 @@ pub(crate) async fn other_apis<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<
     Ok(vec![FoundBlocker::new(Class::Relying, user).explained(why)])
 }
 
+/// Names the first REST or WebSocket API of the region that neither the run nor a stack of `goesWith` deletes, if there is one.
 async fn lasting_api(cx: &Cx<'_>) -> Result<Option<String>> {
     let rest_apis = cx.aws.apigateway().get_rest_apis().limit(PAGE).into_paginator().items().send().try_collect().await?;
     for id in rest_apis.iter().filter_map(|api| api.id()) {

@@ -40,12 +40,14 @@ impl<'r> MappedApi<'r> {
         Ok(MappedApi { api, stage, is_rest: r.resource_type.starts_with("AWS::ApiGateway::") })
     }
 
+    /// Says whether the mapping leads to this API and, for a stage, to this stage.
     fn is_named_by(&self, mapping: &Mapping) -> bool {
         mapping.api.as_deref() == Some(self.api) && self.stage.is_none_or(|stage| mapping.stage.as_deref() == Some(stage))
     }
 }
 
-/// For an API or a stage, of either version.
+/// Returns the mappings of custom domains that name an API or a stage, of either version.
+/// After an error that can pass, it returns a bookmark from which the next call continues.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut bookmark = Bookmark::from_context(cx);
     let mappings = match search(&MappedApi::from_resource(r)?, &mut bookmark, cx).await {
@@ -88,18 +90,21 @@ async fn search(target: &MappedApi<'_>, bookmark: &mut Bookmark, cx: &Cx<'_>) ->
     Ok(found)
 }
 
+/// Returns the error that interrupts the search when a call has no time left. It can pass, so the next call continues.
 fn out_of_time() -> ProviderError {
     let error = DeleteError::fatal(Code::NoAnswer, "Ebb has not read the mappings of all custom domains yet");
     DeleteError { kind: ErrorKind::Retry { after: Duration::ZERO, give_up: None }, ..error }.into()
 }
 
-/// The result of the delete of an API or a stage. Only a refusal is worth the calls that find the mappings.
+/// Returns the result of the delete of an API or a stage, and deals with its mappings if AWS says that it is in use.
+/// Only a refusal is worth the calls that find them.
 pub(crate) async fn deleted<T>(answer: impl CallResult<T> + Send, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(refusal) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
     crate::blockers::after_refusal(refusal, r, cx).await
 }
 
 impl Mapping {
+    /// Returns the mapping as a blocker that Ebb can remove, identified as a state or CloudFormation would record it.
     async fn blocker<'a>(self, cx: &'a Cx<'a>) -> Result<FoundBlocker<'a>> {
         let Mapping { domain, path, .. } = &self;
         let base_path = |path: &str| (BASE_PATH, format!("{domain}|{path}"));

@@ -4,7 +4,8 @@
 use crate::prelude::*;
 use crate::unrecorded;
 
-/// The newest versions. The delete asks again until there are none.
+/// Returns the 50 newest hosted versions of a profile as blockers that Ebb can remove.
+/// The delete asks again until there are none.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if r.properties.get("LocationUri").is_none_or(|location| location != "hosted") {
         return Ok(Vec::new());

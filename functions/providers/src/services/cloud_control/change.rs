@@ -46,7 +46,7 @@ pub(super) async fn make(r: &Resource, state: &RequestState, cx: &Cx<'_>) -> Res
     Ok(Some(state.in_progress(delay, format!("Cloud Control is setting {} to {}", change.property, change.value))))
 }
 
-/// The same request fails in the same way until a person has changed something.
+/// Returns a final error with the remedy `Change`: the same request fails in the same way until a person has changed something.
 fn by_hand(code: &str, message: String) -> ProviderError {
     DeleteError { remedy: Some(Remedy::Change), ..DeleteError::fatal(Reason::aws(code), message) }.into()
 }

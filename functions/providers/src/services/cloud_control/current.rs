@@ -18,6 +18,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current { created_at, ..Current::setting(known.setting.map(|_| model)) })
 }
 
+/// Reads the resource's current properties through Cloud Control. They are `null` if the answer has none that Ebb can parse.
 pub(crate) async fn model(r: &Resource, cx: &Cx<'_>) -> Result<Value> {
     let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::from_resource(r)?.sent());
     let answer = cx.with_delete_role(&r.resource_type, |role| get.clone().set_role_arn(role).send()).await?;

@@ -19,6 +19,7 @@ enum Until {
 }
 
 impl Until {
+    /// Returns the time limit, or `None` if the retries end after a number of tries or at the deadline.
     fn time(self) -> Option<Duration> {
         if let Until::Seconds(seconds) = self { Some(Duration::from_secs(seconds)) } else { None }
     }
@@ -59,6 +60,8 @@ const TEXTS: Type = Type::new("")
 /// The messages of a container that AWS does not delete with its contents.
 const NOT_EMPTY: &[Match] = &["~is not empty", "~still contains images"];
 
+/// Decides by its code and message what a failed request means: the resource is gone, Ebb changes a property or sends a new
+/// request later, or the delete fails.
 pub(super) fn decide(code: &str, message: &str, r: &Resource, id: &Identifier, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     if code == "NotFound" {
         return Ok(Progress::AlreadyGone);
@@ -121,10 +124,13 @@ fn is_passed_on(call: &CallError, rule: Match) -> bool {
     matches(call, rule) || call.is(OF_THE_SERVICE) && in_message()
 }
 
+/// Returns a rule that retries every `wait` seconds, for `budget` seconds.
 fn for_seconds(wait: u64, budget: u64) -> Passing {
     ("", wait, wait, Until::Seconds(budget))
 }
 
+/// Counts a failure and asks for a new request after a growing wait, or fails if `passing` allows no further try.
+/// A failure with another code starts the count again.
 fn retry_or_fail(code: &str, failure: DeleteError, passing: &Passing, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     let &(_, first, most, until) = passing;
     let message = &failure.message;

@@ -12,6 +12,7 @@ use crate::prelude::*;
 pub(super) struct Identifier(Vec<(&'static str, String)>);
 
 impl Identifier {
+    /// Returns an identifier that is one text, without names of fields.
     fn plain(id: impl Into<String>) -> Self {
         Identifier(vec![("", id.into())])
     }
@@ -57,6 +58,7 @@ fn without_word(message: &str, word: &str) -> String {
     kept + &message[from..]
 }
 
+/// Returns the identifier by which Cloud Control knows the resource, or skips the resource if its record does not give one.
 pub(super) fn from_resource(r: &Resource) -> Result<Identifier> {
     check_id(!unmasked_id(r)?.trim_matches(['|', ' ']).is_empty(), "the registry's identifier")?;
     if r.provisioned_by == ProvisionedBy::CloudControl {
@@ -80,12 +82,13 @@ pub(super) fn from_resource(r: &Resource) -> Result<Identifier> {
     }
 }
 
+/// Says whether the name of a field ends in `arn`, in any case.
 fn is_arn(field: &str) -> bool {
     field.to_lowercase().ends_with("arn")
 }
 
-/// If the physical id is the whole identifier and matches the recorded properties, it is split. Otherwise each field comes
-/// from its recorded property or attribute.
+/// Builds an identifier that has several fields. If the physical id is the whole identifier and matches the recorded properties,
+/// it is split. Otherwise each field comes from its recorded property or attribute.
 fn composite(r: &Resource, registered: &Registered) -> Result<Identifier> {
     let fields = &registered.identifier;
     let split: Vec<&str> = r.physical_id.split('|').collect();
@@ -105,7 +108,7 @@ fn composite(r: &Resource, registered: &Registered) -> Result<Identifier> {
     Ok(Identifier(fields.iter().map(|&field| Ok((field, value(field)?))).collect::<Result<_>>()?))
 }
 
-/// Only a text or a number can be part of an identifier.
+/// Returns a text that is not empty, or a number as a text. Nothing else can be part of an identifier.
 fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) if !text.is_empty() => Some(text.clone()),
@@ -114,6 +117,7 @@ fn text(value: &Value) -> Option<String> {
     }
 }
 
+/// Returns the property or attribute `name` as a text, or skips the resource if it is missing or masked.
 fn recorded(from: &Map<String, Value>, name: &str) -> Result<String> {
     match from.get(name).and_then(text) {
         Some(value) if is_masked(&value) => Err(Masked { property: name.to_owned() }.into()),
@@ -122,6 +126,7 @@ fn recorded(from: &Map<String, Value>, name: &str) -> Result<String> {
     }
 }
 
+/// Returns the identifier of a trail: its name, also if the state has its ARN.
 fn trail(r: &Resource) -> Result<Identifier> {
     let name = Arn::parse(&r.physical_id).map_or(Some(&*r.physical_id), |arn| arn.resource.strip_prefix("trail/"));
     name.filter(|name| !name.is_empty())
@@ -129,7 +134,7 @@ fn trail(r: &Resource) -> Result<Identifier> {
         .ok_or_else(|| ProviderError::malformed_id("a trail's name or ARN"))
 }
 
-/// From `…:regional/webacl/NAME/ID`, or already `NAME|ID|SCOPE`.
+/// Builds the identifier of a WAF resource from `…:regional/webacl/NAME/ID`, or from an id that is already `NAME|ID|SCOPE`.
 fn firewall(r: &Resource) -> Result<Identifier> {
     let parts = match Arn::parse(&r.physical_id) {
         None => r.physical_id.split('|').collect::<Vec<_>>(),

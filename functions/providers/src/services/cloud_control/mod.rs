@@ -89,8 +89,8 @@ pub(crate) fn has_begun(cx: &Cx<'_>) -> bool {
     state.token.is_some() || state.generation > 0
 }
 
-/// The first call for a resource whose provider cannot read its record. A provider without a `current` function compares a
-/// setting in its delete, so that comparison is still to do.
+/// Starts the delete of a resource whose provider cannot read its record. A provider without a `current` function compares a
+/// setting in its delete, so for a setting of something that stays, that comparison comes first.
 pub(crate) async fn take_over(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if cx.parent_stays && crate::services::current(r, cx).is_none() {
         current::current(r, cx).await?.check(r, cx.ctx)?;
@@ -119,6 +119,7 @@ async fn running_delete(r: &Resource, id: &Identifier, cx: &Cx<'_>) -> Result<Op
     Ok(None)
 }
 
+/// Reads the status of the delete request `token`. If Cloud Control no longer knows it, the next call sends a new one.
 async fn poll(r: &Resource, id: &Identifier, token: &str, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     let status = cx.aws.cloudcontrol().get_resource_request_status().request_token(token).send().await;
     // AWS knows a token for about a week. After that, Ebb sends a new request.
@@ -130,6 +131,7 @@ async fn poll(r: &Resource, id: &Identifier, token: &str, state: RequestState, c
     }
 }
 
+/// Turns the progress event of a delete request into the result of the delete.
 fn read(r: &Resource, id: &Identifier, event: &ProgressEvent, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     match event.operation_status {
         Some(OperationStatus::Success) => Ok(change::deleted(&state, cx)),
@@ -158,6 +160,7 @@ fn running(event: &ProgressEvent, state: &RequestState, cx: &Cx<'_>) -> Progress
     state.in_progress(poll_delay(state.polls).max(asked_for), "Cloud Control is deleting the resource")
 }
 
+/// Returns a part of Cloud Control's answer, or fails with `InvalidResponse` if it is missing. `what` names it in the message.
 fn answered<T>(part: Option<T>, what: &str) -> Result<T> {
     part.ok_or_else(|| ProviderError::invalid_response(&format!("Cloud Control answered without {what}")))
 }

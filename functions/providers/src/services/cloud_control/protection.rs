@@ -9,6 +9,7 @@ use super::request_state::{Patch, RequestState};
 use super::{answered, identifier, poll_delay};
 use crate::prelude::*;
 
+/// Says whether the resource's properties in `model` have this protection switched on.
 fn is_on(protection: &Protection, model: &Value) -> bool {
     let value = &model[protection.property];
     match &protection.on {
@@ -65,6 +66,7 @@ pub(super) async fn update(
     Ok(answer.about_another_resource()?.progress_event)
 }
 
+/// Returns the final error for a request that has failed or was cancelled.
 fn failed(event: &ProgressEvent) -> ProviderError {
     let code = event.error_code.as_ref().map_or("CancelComplete", |code| code.as_str());
     ProviderError::fatal(code, event.status_message().unwrap_or("the request was cancelled"))

@@ -44,15 +44,18 @@ pub(super) struct Failing {
 }
 
 impl RequestState {
+    /// Returns the state that an earlier call stored, or an empty one.
     pub(crate) fn from_context(cx: &Cx<'_>) -> Self {
         callback_context::read(cx).unwrap_or_default()
     }
 
+    /// Returns the progress that stores this state for the next call.
     pub(crate) fn in_progress(&self, callback_delay: Duration, message: impl Into<std::borrow::Cow<'static, str>>) -> Progress {
         let context = CallbackContext { requested_at: self.asked_at, ..json!(self).into() };
         Progress::in_progress_with(callback_delay, message, context)
     }
 
+    /// Returns the state for a delete request with this token that has begun just now.
     pub(crate) fn running(self, token: &str, cx: &Cx<'_>) -> Self {
         RequestState { token: Some(token.to_owned()), asked_at: Some(cx.clock.now()), polls: 0, patch: None, ..self }
     }

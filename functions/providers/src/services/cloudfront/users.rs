@@ -8,16 +8,19 @@ use crate::prelude::*;
 
 const DISTRIBUTION: &str = "AWS::CloudFront::Distribution";
 
+/// Returns the distributions that use this origin access identity.
 pub(crate) async fn identity_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let path = format!("origin-access-identity/cloudfront/{}", physical_id(r, "an origin access identity's id")?);
     with_origin(|origin| origin.s3_origin_config().is_some_and(|s3| s3.origin_access_identity() == path), cx).await
 }
 
+/// Returns the distributions that use this origin access control.
 pub(crate) async fn control_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let id = physical_id(r, "an origin access control's id")?;
     with_origin(|origin| origin.origin_access_control_id() == Some(id), cx).await
 }
 
+/// Returns a blocker for each distribution with an origin for which `uses` is true.
 async fn with_origin<'a>(uses: impl Fn(&Origin) -> bool + Send + Sync, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     for one in SharedReads::from_context(cx).once("the distributions".into(), distributions(cx)).await?.iter() {
@@ -57,7 +60,7 @@ pub(crate) async fn with_certificate(id: &str, certificate: &str, cx: &Cx<'_>) -
     Ok(if lasts { Class::Lasting } else { Class::Uncertain })
 }
 
-/// That is the first step of every delete.
+/// Says whether a distribution is disabled, but not yet at all edge locations. That is the first step of every delete.
 fn is_being_disabled(is_enabled: bool, status: &str) -> bool {
     !is_enabled && status != "Deployed"
 }

@@ -4,16 +4,20 @@ use crate::prelude::*;
 
 const NOT_EMPTY: &str = "the report group has reports: it was not deployed with DeleteReports";
 
+/// Says whether `deleteData` or the recorded `DeleteReports` allows Ebb to delete the group's reports.
 fn may_empty(r: &Resource, cx: &Cx<'_>) -> bool {
     cx.run.options.delete_data || r.flag("DeleteReports")
 }
 
-/// CodeBuild takes only the ARN. `None` if the state has none: then Cloud Control says what is missing.
+/// Returns the group's ARN, because CodeBuild takes only that.
+/// `None` if the state has none: then Cloud Control says what is missing.
 fn arn<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<Option<&'r str>> {
     name_of(r, "report-group/", cx)?;
     Ok(Arn::parse(&r.physical_id).map(|_| r.physical_id.as_str()))
 }
 
+/// Deletes a report group with its reports. Returns `None`, which leaves it to Cloud Control, if Ebb may not empty it or has no
+/// ARN, the call is denied or the group is missing.
 pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let Some(arn) = arn(r, cx)? else { return Ok(None) };
     if !may_empty(r, cx) {
@@ -23,6 +27,7 @@ pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
     contents::forced(cx.aws.codebuild().delete_report_group().arn(arn).delete_reports(true).send().await, cx)
 }
 
+/// Returns a data blocker if the group has reports that Ebb may not delete.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(arn) = arn(r, cx)? else { return Ok(Vec::new()) };
     if may_empty(r, cx) {

@@ -8,6 +8,7 @@ use crate::unrecorded;
 /// Behind a custom domain is a CloudFront distribution, which AWS deletes within minutes.
 const RELEASED: Duration = Duration::from_secs(1200);
 
+/// Returns the pool's domains as blockers that Ebb can remove, or waits for if they are already being deleted.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let pool = physical_id(r, "a user pool id")?;
     let described = super::describe(pool, cx).await?;
@@ -20,6 +21,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found)
 }
 
+/// Says whether the domain is being deleted.
 /// The role of an older version may not read the status, but it may delete the domain. Then only Ebb's own call is known.
 async fn is_deleting(domain: &str, cx: &Cx<'_>) -> Result<bool> {
     let answer = cx.aws.cognito().describe_user_pool_domain().domain(domain).send().await;
@@ -29,6 +31,7 @@ async fn is_deleting(domain: &str, cx: &Cx<'_>) -> Result<bool> {
     })
 }
 
+/// Deletes a domain of the pool. A missing one is no error.
 async fn remove(pool: &str, domain: String, cx: &Cx<'_>) -> Result<()> {
     cx.aws.cognito().delete_user_pool_domain().user_pool_id(pool).domain(domain).send().await.ignore(cx.known.gone)?;
     Ok(())

@@ -33,6 +33,8 @@ pub(super) enum Payload {
 }
 
 impl Payload {
+    /// Reads what a handler's function has returned.
+    /// An object with `PhysicalResourceId` or `Data` and no `Status` counts as success.
     pub(super) fn parse(bytes: &[u8]) -> Self {
         match serde_json::from_slice(bytes) {
             Ok(Value::Object(object)) if !object.is_empty() => match HandlerAnswer::from_object(&object) {
@@ -54,6 +56,7 @@ impl HandlerAnswer {
         HandlerAnswer::from_object(&serde_json::from_slice(body).ok()?)
     }
 
+    /// Returns the answer in a JSON object, or `None` unless its `Status` is `SUCCESS` or `FAILED`.
     fn from_object(object: &Map<String, Value>) -> Option<Self> {
         match object.get("Status")?.as_str()? {
             "SUCCESS" => Some(HandlerAnswer::Success),
@@ -72,6 +75,7 @@ const DENIED: [&str; 5] = ["accessdenied", "access denied", "not authorized", "c
 const WAKING: [&str; 2] = ["lambda is initializing your function", "currently in the following state: pending"];
 
 impl Passing {
+    /// Returns the passing cause that a handler's reason for a failure names, or `None` if it names none.
     fn from_reason(reason: &str) -> Option<Passing> {
         let reason = reason.to_lowercase();
         if WAKING.iter().any(|words| reason.contains(words)) {

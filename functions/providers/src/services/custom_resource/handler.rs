@@ -31,6 +31,8 @@ pub(super) enum Readiness {
 }
 
 impl<'a> Handler<'a> {
+    /// Reads the handler from the recorded `ServiceToken`.
+    /// A bad token is a final error, and one that Ebb cannot read skips the resource.
     pub(super) fn from_resource(r: &'a Resource) -> Result<Self> {
         let token = service_token::read(&r.properties).map_err(|(reason, why)| match reason {
             Code::BadServiceToken => ProviderError::refuse(reason, why),
@@ -40,10 +42,12 @@ impl<'a> Handler<'a> {
         Ok(Handler { is_topic, token, region: service_token::region(token) })
     }
 
+    /// Returns the clients of the handler's region.
     pub(super) fn clients(&self, cx: &Cx<'_>) -> Arc<Clients> {
         cx.aws.in_region(self.region.unwrap_or(cx.aws.region()))
     }
 
+    /// Refuses a request that is larger than the handler takes: 256 KB for a topic, or 6 MB for a function.
     pub(super) fn check_size(&self, bytes: usize) -> Result<()> {
         let (limit, name) = if self.is_topic { (256 << 10, "256 KB of a message") } else { (6 << 20, "6 MB of an invocation") };
         if bytes <= limit {
@@ -53,8 +57,9 @@ impl<'a> Handler<'a> {
         Err(ProviderError::refuse(Code::RequestTooLarge, message))
     }
 
-    /// If the function does not exist, the record stays, because what the handler created may still be there. cdkd would remove
-    /// the record. If the function is not ready, Ebb waits. A function whose state cannot be read counts as ready.
+    /// Reads whether Ebb can invoke the handler now. A topic is always ready, and a helper of CDK whose function is gone counts
+    /// as deleted. If the function does not exist, the record stays, because what the handler created may still be there. cdkd
+    /// would remove the record. If the function is not ready, Ebb waits. A function whose state cannot be read counts as ready.
     pub(super) async fn readiness(&self, r: &Resource, cx: &Cx<'_>, state: HandlerState) -> Result<Readiness> {
         if self.is_topic {
             return Ok(Readiness::Ready { answers_within: None, log_group: None });

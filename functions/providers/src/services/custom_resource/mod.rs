@@ -66,11 +66,14 @@ struct HandlerState {
 }
 
 impl HandlerState {
+    /// Returns the progress that stores this state for the next call.
     fn in_progress(self, callback_delay: Duration, note: &'static str) -> DeleteResult {
         Ok(Progress::in_progress_with(callback_delay, note, json!(self)))
     }
 }
 
+/// Deletes a custom resource: invokes its handler, or polls for the answer. If that fails, the resource is skipped, unless it is
+/// a helper of CDK with nothing left to empty. With `own_entries_only`, Ebb removes the bucket's notifications itself instead.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if cx.own_entries_only {
         return notifications::remove_own(r, cx).await;
@@ -97,6 +100,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Concludes from the stored answer, polls for one, or invokes the handler if no call has done so.
 /// `log_group` gets the log group that the function's configuration names.
 async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -> DeleteResult {
     let handler = Handler::from_resource(r)?;
@@ -185,6 +189,7 @@ fn wait(r: &Resource, cx: &Cx<'_>, own: Millis) -> Millis {
     Millis::try_from(wait.as_millis()).unwrap_or(own)
 }
 
+/// Returns the error that skips the resource because the request to its handler did not complete. `code` is AWS's error, if any.
 fn did_not_complete(code: Option<&str>) -> ProviderError {
     let code = code.filter(|code| !code.is_empty()).map(|code| format!(" ({code})")).unwrap_or_default();
     ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: format!("{DID_NOT_COMPLETE}{code}") }
@@ -196,6 +201,7 @@ fn service_timeout(r: &Resource) -> Option<Millis> {
 }
 
 /// Polls again later: 2 seconds after the invocation, then half as long again each time, at most 30 seconds.
+/// Skips the resource once the time for an answer is over.
 fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis>) -> DeleteResult {
     let now = cx.clock.now();
     let delivered = delivered.unwrap_or(now);
@@ -217,7 +223,8 @@ fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis
     state.in_progress(Duration::from_millis(wait.min(left)), "Ebb waits for the handler's answer")
 }
 
-/// The result for the resource. The handler's reason is untrusted, so Ebb only logs it, shortened and printable.
+/// Turns the handler's answer into the result for the resource, or asks for another invocation after a failure that passes.
+/// The handler's reason is untrusted, so Ebb only logs it, shortened and printable.
 fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswer) -> DeleteResult {
     match answer {
         HandlerAnswer::Success => Ok(Progress::DELETED),

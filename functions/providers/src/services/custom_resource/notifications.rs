@@ -21,6 +21,8 @@ struct NotificationKey<'a> {
     filter: BTreeSet<(String, &'a str)>,
 }
 
+/// Removes the recorded entries from the bucket's notifications, without the handler.
+/// If the role may not do that, the resource counts as deleted, with a note that the entries stay.
 pub(super) async fn remove_own(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match remove(r, cx).await {
         Err(error) if error.aws_code() == Some("NoSuchBucket") => Ok(Progress::AlreadyGone),
@@ -33,6 +35,7 @@ pub(super) async fn remove_own(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Writes the bucket's notifications back without the recorded entries. The delete is finished when a read finds none of them.
 async fn remove(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (bucket, own) = (required(r, "BucketName")?, recorded(r));
     let live = cx.aws.s3().get_bucket_notification_configuration().bucket(bucket).send().await?;
@@ -59,6 +62,7 @@ async fn remove(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress(Duration::from_secs(2), "Ebb reads the bucket's notifications again"))
 }
 
+/// Returns the keys of the notifications that the resource records.
 fn recorded(r: &Resource) -> Vec<NotificationKey<'_>> {
     let Some(configuration) = r.properties.get("NotificationConfiguration") else { return Vec::new() };
     let lists = [
@@ -73,6 +77,7 @@ fn recorded(r: &Resource) -> Vec<NotificationKey<'_>> {
 }
 
 impl<'a> NotificationKey<'a> {
+    /// Returns the key of a recorded entry, or `None` if it has no ARN in its member `destination`.
     fn recorded(entry: &'a Value, destination: &str) -> Option<NotificationKey<'a>> {
         let rule = |rule: &'a Value| Some((rule["Name"].as_str()?.to_lowercase(), rule["Value"].as_str()?));
         let rules = json::items(&entry["Filter"]["Key"]["FilterRules"]).iter().filter_map(rule);
@@ -83,6 +88,7 @@ impl<'a> NotificationKey<'a> {
         })
     }
 
+    /// Returns the key of an entry that S3 has listed, in a form that equals that of the same recorded entry.
     fn live(
         destination: &'a str,
         events: &'a [Event],

@@ -22,13 +22,14 @@ pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str
     })
 }
 
-/// The same form as in cdkd's Create and Update events, because handlers compare it.
+/// Makes up the event's `StackId`, in the same form as in cdkd's Create and Update events, because handlers compare it.
 fn stack_id(r: &Resource, run: &Run) -> String {
     let partition = ExecutionArn::parse(&run.execution).map_or("aws", |arn| arn.partition);
     let account = if run.account.is_empty() { "000000000000" } else { run.account.as_str() };
     format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.template_id())
 }
 
+/// Returns the event's `ResourceProperties`, with booleans and numbers as texts.
 /// A handler may compare the values with those that it got from cdkd, so Ebb writes them as the cdkd that recorded them does.
 fn properties(r: &Resource) -> Value {
     match &r.typed_leaves {
@@ -60,6 +61,7 @@ fn texts_in(properties: &Map<String, Value>) -> Map<String, Value> {
     properties.iter().map(|(name, value)| (name.clone(), text_in(value))).collect()
 }
 
+/// Turns a boolean or a number into the text that JavaScript would write, also inside an object. An array stays unchanged.
 fn text_in(value: &Value) -> Value {
     match value {
         Value::Bool(value) => Value::String(value.to_string()),

@@ -22,12 +22,14 @@ pub(super) struct Mark {
 }
 
 impl Mark {
+    /// Creates a mark for an invocation at `at`, with a value that no other call has.
     pub(super) fn new(at: Millis) -> Self {
         // The system seeds every state differently, so no two calls have the same value.
         let nonce = RandomState::new().build_hasher().finish();
         Mark { invocation: format!("{nonce:016x}-{at}"), at }
     }
 
+    /// Returns the mark in an object's metadata, or `None` if it has no complete one.
     fn read(metadata: &BTreeMap<String, String>) -> Option<Self> {
         Some(Mark { invocation: metadata.get(INVOCATION)?.clone(), at: metadata.get(AT)?.parse().ok()? })
     }
@@ -57,6 +59,7 @@ impl From<Object> for ResponseObject {
     }
 }
 
+/// Reads the response object at `key`, or returns `None` if there is none.
 pub(super) async fn find(bucket: &dyn Bucket, key: &str) -> Result<Option<ResponseObject>, BucketError> {
     Ok(bucket.get(key).await?.map(ResponseObject::from))
 }
@@ -70,7 +73,7 @@ pub(super) enum Marked {
     Unclear,
 }
 
-/// Writes the empty object which means that the handler was invoked.
+/// Writes the empty object which means that the handler was invoked, unless it exists, and says whose mark is there.
 pub(super) async fn put_mark(bucket: &dyn Bucket, key: &str, mark: &Mark) -> Result<Marked, BucketError> {
     let put = Put { metadata: mark.metadata(), ..Put::json("") };
     match bucket.put(key, put, When::Absent).await {
@@ -121,7 +124,8 @@ pub(super) async fn put_answer(
     Some(answer)
 }
 
-/// The bucket did not answer before the invocation, so nothing has happened yet.
+/// Converts an error of the state bucket into a denial, a final error or a retry.
+/// It came before the invocation, so nothing has happened yet.
 pub(super) fn error(error: BucketError) -> ProviderError {
     let kind = match error.kind {
         BucketErrorKind::Denied => ErrorKind::Denied,

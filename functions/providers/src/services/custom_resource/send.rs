@@ -65,6 +65,7 @@ pub(super) async fn invoke(clients: &Clients, function: &str, body: String) -> S
     }
 }
 
+/// Publishes the request to the handler's topic, without retries. A success has an empty payload.
 pub(super) async fn publish(clients: &Clients, topic: &str, body: String) -> Sent {
     let once = aws_sdk_sns::config::Builder::new().retry_config(RetryConfig::disabled());
     match clients.sns().publish().topic_arn(topic).message(body).customize().config_override(once).send().await {
@@ -73,6 +74,7 @@ pub(super) async fn publish(clients: &Clients, topic: &str, body: String) -> Sen
     }
 }
 
+/// Says what a failed invocation means: `Refused` if the handler has certainly not run, and else `Unknown`.
 fn not_answered<E: ProvideErrorMetadata + std::error::Error + 'static>(error: SdkError<E, HttpResponse>) -> Sent {
     let not_sent = matches!(error, SdkError::ConstructionFailure(_));
     let answered = matches!(error, SdkError::ServiceError(_));

@@ -24,8 +24,8 @@ pub(super) async fn is_gone(r: &Resource, cx: &Cx<'_>) -> bool {
     }
 }
 
-/// CDK's handler empties only a bucket with its tag, and fails for one without any tags. CloudFormation tags every bucket, but cdkd
-/// cannot.
+/// Says whether the resource is CDK's helper that empties a bucket, and AWS says that the bucket has no tags. CDK's handler
+/// empties only a bucket with its tag, and fails for one without any tags. CloudFormation tags every bucket, but cdkd cannot.
 pub(super) async fn has_nothing_to_empty(r: &Resource, cx: &Cx<'_>) -> bool {
     if r.resource_type != "Custom::S3AutoDeleteObjects" {
         return false;

@@ -18,6 +18,8 @@ struct Table {
 }
 
 impl Table {
+    /// Reads the table's creation time and key, only for `Lasting` and if it is provably the recorded table and was not restored.
+    /// Otherwise both are unknown, so that every backup counts.
     async fn read(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Table> {
         if counted == Counted::Lasting
             && let Ok(found) = describe(name(r, cx)?, cx.aws).await
@@ -32,12 +34,14 @@ impl Table {
         Ok(Table::default())
     }
 
+    /// Says whether the table was created after the backup, and `false` if either time is unknown.
     /// A table can get a new key, so only what is older than the table is judged by its key.
     fn is_newer_than(&self, backup: Option<Millis>) -> bool {
         backup.is_some() && backup < self.created_at
     }
 }
 
+/// Says whether the table has a backup or a recovery point, apart from those that are older than it and have another key.
 pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     let backups = list(r, counted, cx).await?;
     if !backups.is_empty() {
@@ -59,6 +63,7 @@ pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result
         .all(|point| table.is_newer_than(point.created_at) && are_other_keys(point.key.as_deref(), table.key.as_deref())))
 }
 
+/// Lists the backups under the table's name. For `Lasting`, it leaves out the system backups of earlier tables with that name.
 /// Only `ALL` includes the backup that DynamoDB takes when a table with point-in-time recovery is deleted. A page can be empty
 /// and still have a token. <https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html>
 async fn list(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Vec<BackupSummary>> {
@@ -84,7 +89,7 @@ async fn list(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Vec<BackupS
     }
 }
 
-/// `None` if AWS does not tell, as for an older target role.
+/// Returns the ARN of the key of a backup, or `None` if AWS does not tell, as for an older target role.
 async fn key_of(backup: &BackupSummary, cx: &Cx<'_>) -> Option<String> {
     let answer = cx.aws.dynamodb().describe_backup().backup_arn(backup.backup_arn()?).send().await.ok()?;
     answer.backup_description?.source_table_feature_details?.sse_description?.kms_master_key_arn

@@ -14,6 +14,7 @@ const DELETING: &str = "the table is DELETING";
 /// The number of scaling targets that Ebb has already deleted.
 const SCALING: &str = "scaling";
 
+/// Takes the next step in the delete of a global table: its scaling targets, a replica, or at last the table itself.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let table = name(r, cx)?;
     let found = describe(table, cx.aws).await?;
@@ -51,7 +52,7 @@ async fn regions(table: &str, cx: &Cx<'_>) -> Result<Vec<(String, bool)>> {
     Ok(regions)
 }
 
-/// The regions in which the table is protected, separated by spaces.
+/// Returns the regions in which the table is protected, separated by spaces, or `None` if there is none.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let regions = regions(name(r, cx)?, cx).await?;
     let protected: Vec<String> = regions.into_iter().filter_map(|(region, is_on)| is_on.then_some(region)).collect();
@@ -77,7 +78,8 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// Removes one replica per call, after the previous one is deleted. The replica of this region is the table itself.
+/// Removes one replica per call, after the previous one is deleted, and returns `None` when none is left.
+/// The replica of this region is the table itself.
 async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let wait = |note: &'static str| Ok(Some(Progress::in_progress(Duration::from_secs(15), note)));
     let changing = |status: Option<&ReplicaStatus>| matches!(status, Some(ReplicaStatus::Deleting | ReplicaStatus::Creating));
@@ -98,7 +100,8 @@ async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> 
     wait("a replica is being removed")
 }
 
-/// Scaling targets outlive the table, and a later table with the same name would get them. Cloud Control deletes them with
+/// Deletes the scaling targets that the table can have. Returns `None` for an on-demand table, or if earlier calls have tried
+/// all. Scaling targets outlive the table, and a later table with the same name would get them. Cloud Control deletes them with
 /// their policies. Ebb only logs an error, because it says nothing about the table.
 async fn delete_scaling_targets(r: &Resource, table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mode = found.billing_mode_summary().and_then(|summary| summary.billing_mode());

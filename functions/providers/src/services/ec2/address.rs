@@ -14,7 +14,7 @@ use crate::prelude::*;
 
 const ALLOCATION: &str = "eipalloc-";
 
-/// The recorded id is `public IP|allocation id` or one of them. Ebb prefers the allocation id.
+/// Returns the address's allocation id, or else its public IP. The recorded id is `public IP|allocation id` or one of them.
 fn recorded(r: &Resource) -> Result<&str> {
     let parts = || r.physical_id.split('|').chain(r.attributes.get("AllocationId").and_then(Value::as_str));
     let found = parts().find(|part| part.starts_with(ALLOCATION)).or_else(|| parts().find(|part| part.parse::<IpAddr>().is_ok()));
@@ -25,6 +25,7 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(find(cx, recorded(r)?).await?.is_some())
 }
 
+/// Releases an Elastic IP address, after taking it from the instance that its record names.
 pub(crate) async fn eip(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let recorded = recorded(r)?;
     // Without the group, AWS does not find an address of a Local Zone or a Wavelength Zone, and Ebb would take it for deleted.
@@ -50,6 +51,8 @@ pub(crate) async fn eip(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     still_in_use(call, &allocation, r, cx).await
 }
 
+/// Explains a refused release: the address is gone, or the error names what it is on.
+/// Without an association, `AuthFailure` is a denial.
 async fn still_in_use(call: CallError, allocation: &str, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(found) = find(cx, allocation).await? else { return Ok(Progress::AlreadyGone) };
     if found.association_id().is_some() {
@@ -61,6 +64,7 @@ async fn still_in_use(call: CallError, allocation: &str, r: &Resource, cx: &Cx<'
     Err(call.into())
 }
 
+/// Returns the instance or the interface that the address is associated with, if there is one.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let id = recorded(r)?;
     let found = if id.starts_with(ALLOCATION) {
@@ -106,6 +110,7 @@ async fn user<'a>(address: &Address, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> 
     Ok(vec![holder(name, class, cx).await?])
 }
 
+/// Reads the address with this allocation id or public IP, or returns `None` if it does not exist.
 async fn find(cx: &Cx<'_>, id: &str) -> Result<Option<Address>> {
     let describe = cx.aws.ec2().describe_addresses();
     let describe = if id.starts_with(ALLOCATION) { describe.allocation_ids(id) } else { describe.public_ips(id) };

@@ -5,11 +5,13 @@ use aws_sdk_ec2::types::{State, VpcEndpoint};
 use super::unsuccessful;
 use crate::prelude::*;
 
+/// Deletes a VPC endpoint, and polls until it is gone.
 pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(delete_and_poll(delete(r, cx), delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the endpoint is being deleted")))
 }
 
-/// Whether the endpoint existed. The call succeeds for a missing endpoint too, and its answer contains the error.
+/// Sends the delete, and says whether the endpoint existed.
+/// The call succeeds for a missing endpoint too, and its answer contains the error.
 async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     let answer = cx.aws.ec2().delete_vpc_endpoints().vpc_endpoint_ids(&r.physical_id).send().await;
@@ -20,6 +22,7 @@ async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     }
 }
 
+/// Reads whether the endpoint is deleted, is being deleted or still exists.
 async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState> {
     let answer = cx.aws.ec2().describe_vpc_endpoints().vpc_endpoint_ids(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let endpoints = answer.and_then(|a| a.vpc_endpoints).unwrap_or_default();
@@ -31,7 +34,7 @@ async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState> {
     })
 }
 
-/// In lower case: EC2 returns `deleted`, but the API model and other endpoints say `Deleted`.
+/// Returns the endpoint's state in lower case: EC2 returns `deleted`, but the API model and other endpoints say `Deleted`.
 pub(super) fn state(endpoint: &VpcEndpoint) -> String {
     endpoint.state().map(State::as_str).unwrap_or_default().to_lowercase()
 }

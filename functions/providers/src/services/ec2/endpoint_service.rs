@@ -6,6 +6,7 @@ use aws_sdk_ec2::types::Filter;
 use crate::prelude::*;
 use crate::unrecorded;
 
+/// Returns the available and pending connections of an endpoint service, as blockers that Ebb can reject.
 pub(crate) async fn connections<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let service = physical_id(r, "an endpoint service's id")?;
     let list =
@@ -29,6 +30,7 @@ pub(crate) async fn connections<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
     Ok(found)
 }
 
+/// Rejects the connection of an endpoint to the service. A missing one is no error.
 async fn reject(service: &str, endpoint: String, cx: &Cx<'_>) -> Result<()> {
     let answer = cx.aws.ec2().reject_vpc_endpoint_connections().service_id(service).vpc_endpoint_ids(endpoint).send().await?;
     match answer.unsuccessful().iter().find_map(|item| item.error()) {

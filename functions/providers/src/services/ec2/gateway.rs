@@ -20,6 +20,7 @@ const NOT_ATTACHED: &[&str] = &[
     "InvalidVpnGatewayID.NotFound",
 ];
 
+/// Deletes an internet gateway. If it is in use, the error names the VPC to which it is attached.
 pub(crate) async fn internet_gateway(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let deleted = cx.aws.ec2().delete_internet_gateway().internet_gateway_id(&r.physical_id).send().await;
     let Some(call) = deleted.in_use(cx)? else { return Ok(Progress::DELETED) };
@@ -86,6 +87,7 @@ fn address(r: &Resource) -> Result<(Option<&str>, Option<&str>, &str)> {
     }
 }
 
+/// Detaches the recorded internet gateway, VPN gateway or both from the VPC, and polls until a VPN gateway is detached.
 /// AWS refuses to detach the gateway while the VPC has public addresses, such as that of a NAT gateway that is being deleted.
 pub(crate) async fn attachment(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (internet, vpn, vpc) = address(r)?;
@@ -108,12 +110,14 @@ pub(crate) async fn attachment(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(detached.unwrap_or(cx.deleting("the VPN gateway is being detached")))
 }
 
+/// Detaches a VPN gateway from the VPC, and says whether it was attached.
 async fn detach_vpn(cx: &Cx<'_>, gateway: &str, vpc: &str) -> Result<bool> {
     cx.fence.check().await?;
     let detached = cx.aws.ec2().detach_vpn_gateway().vpn_gateway_id(gateway).vpc_id(vpc).send().await;
     Ok(detached.ignore(NOT_ATTACHED)?.is_some())
 }
 
+/// Reads whether the VPN gateway is detached from the VPC, is being detached or is still attached.
 async fn delete_state(cx: &Cx<'_>, gateway: &str, vpc: &str) -> Result<DeleteState> {
     let answer = cx.aws.ec2().describe_vpn_gateways().vpn_gateway_ids(gateway).send().await.ignore(NOT_ATTACHED)?;
     let gateways = answer.and_then(|a| a.vpn_gateways).unwrap_or_default();

@@ -38,7 +38,7 @@ const EGRESS: Direction = Direction {
     peer: "Destination",
 };
 
-/// One blocker for each group and direction.
+/// Returns a blocker for each other group and direction with rules that name the group `id`.
 pub(super) async fn blockers<'a>(id: &str, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let batch = Batch::with(id, "sg-", Batch::EC2, cx).await?;
     let (ingress, egress) = join(INGRESS.blockers(id, &batch, r, cx), EGRESS.blockers(id, &batch, r, cx)).await;
@@ -48,11 +48,13 @@ pub(super) async fn blockers<'a>(id: &str, r: &Resource, cx: &Cx<'_>) -> Blocker
 }
 
 impl Direction {
+    /// Lists the groups with a rule in this direction that names a group of the batch.
     async fn groups(&self, batch: &Batch, cx: &Cx<'_>) -> Result<Arc<Vec<SecurityGroup>>> {
         let call = cx.aws.ec2().describe_security_groups().filters(filter(self.filter, &batch.ids));
         batch.read(self.filter, async { call.into_paginator().items().send().try_collect().await.about_another_resource() }).await
     }
 
+    /// Returns a blocker for each other group with a rule in this direction that names the group `id`.
     async fn blockers<'a>(&self, id: &str, batch: &Batch, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
         let mut found = Vec::new();
         for other in self.groups(batch, cx).await?.iter() {
@@ -127,16 +129,18 @@ fn crosses_vpcs(pair: &UserIdGroupPair, other: &SecurityGroup, r: &Resource) -> 
     }
 }
 
-/// Some states record a group by its name.
+/// Says whether `recorded` is the group's ID or its name. Some states record a group by its name.
 fn is_group(group: &SecurityGroup, recorded: &str) -> bool {
     [group.group_id(), group.group_name()].contains(&Some(recorded))
 }
 
+/// Returns the rule's reference to the group `id`, or `None` if it does not name that group.
 fn pair<'p>(rule: &'p IpPermission, id: &str) -> Option<&'p UserIdGroupPair> {
     rule.user_id_group_pairs().iter().find(|pair| pair.group_id() == Some(id))
 }
 
-/// A template may have the number of a protocol for which AWS answers with the name.
+/// Returns a protocol in the form that AWS answers with.
+/// A template may have the number of one for which AWS answers with the name.
 fn protocol_name(protocol: &str) -> &str {
     match protocol {
         "1" => "icmp",

@@ -7,6 +7,8 @@ use super::owners::{self, Owners, pairs};
 use crate::blockers::holders::{class_of_launched, departs};
 use crate::prelude::*;
 
+/// Returns the class of an instance that uses a resource: `Own` if it is deleted too or a recorded resource has made it,
+/// `Uncertain` if it is missing, is ending or may end with what launched it, and else `Lasting`.
 pub(crate) async fn class_of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
     if departs("AWS::EC2::Instance", id, cx).await? {
         return Ok(Class::Own);
@@ -20,7 +22,7 @@ pub(crate) async fn class_of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
     class_of_launched(cx).await
 }
 
-/// The interface lasts if it would refuse the delete of its VPC.
+/// Returns the class of an interface that uses a resource. It lasts if it would refuse the delete of its VPC.
 pub(super) async fn class_of_interface(interface: &NetworkInterface, cx: &Cx<'_>) -> Result<Class> {
     let place = InterfaceFilter::Vpc(interface.vpc_id().unwrap_or_default());
     let found = Owners::new(place, cx).await?.blockers(std::slice::from_ref(interface)).await?;

@@ -11,11 +11,13 @@ const VOLUME: &str = "AWS::EC2::Volume";
 /// The most values that EC2 accepts in a filter.
 const FILTER_VALUES: usize = 200;
 
+/// Terminates an instance, and polls until it is terminated.
 pub(crate) async fn instance(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let terminate = cx.remove(cx.aws.ec2().terminate_instances().instance_ids(&r.physical_id).send());
     Ok(delete_and_poll(terminate, delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the instance is shutting down")))
 }
 
+/// Returns the volumes that outlive the instance, except those that another stack records.
 pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     lasting_volumes(&[&r.physical_id], cx).await
 }
@@ -55,6 +57,7 @@ const TERMINATION: &str = "on";
 const STOP: &str = "stop";
 const BOTH: &str = "termination and stop";
 
+/// Returns which protections the instance has: `on` for termination, `stop`, or `termination and stop`. `None` if it has neither.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let id = &r.physical_id;
     let value = match (has_termination_protection(id, cx).await?, is_on(Against::Stop, id, cx).await?) {
@@ -70,6 +73,7 @@ pub(crate) async fn has_termination_protection(id: &str, cx: &Cx<'_>) -> Result<
     is_on(Against::Termination, id, cx).await
 }
 
+/// Says whether the instance has this protection.
 /// An instance that is being terminated has no protection to read, and some kinds of instances cannot have one.
 async fn is_on(against: Against, id: &str, cx: &Cx<'_>) -> Result<bool> {
     let describe = cx.aws.ec2().describe_instance_attribute().instance_id(id).attribute(match against {
@@ -84,8 +88,8 @@ async fn is_on(against: Against, id: &str, cx: &Cx<'_>) -> Result<bool> {
     Ok(value.is_some_and(|value| value.value == Some(true)))
 }
 
-/// Switches off only what the callback context has, so that Ebb can switch it on again. The change may need half a minute to
-/// take effect.
+/// Switches on the protections that `to` names. For `None`, it switches off only what the callback context has, or else the
+/// termination protection, so that Ebb can switch it on again. The change may need half a minute to take effect.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let stored = match &cx.callback_context.protection {
         Some(Protection::Removed { was, .. }) => Some(was.as_str()),
@@ -108,6 +112,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     }
 }
 
+/// Switches one protection of the instance on or off.
 async fn switch(against: Against, on: bool, r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let value = AttributeBooleanValue::builder().value(on).build();
     let modify = cx.aws.ec2().modify_instance_attribute().instance_id(&r.physical_id);
@@ -120,6 +125,7 @@ async fn switch(against: Against, on: bool, r: &Resource, cx: &Cx<'_>) -> Result
     Ok(())
 }
 
+/// Reads whether the instance is terminated or missing, is shutting down, or still exists.
 async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState> {
     let answer = cx.aws.ec2().describe_instances().instance_ids(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let reservations = answer.and_then(|a| a.reservations).unwrap_or_default();

@@ -33,6 +33,7 @@ pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec
     Ok(found)
 }
 
+/// Reads the network interface with this ID, or returns `None` if the answer lacks it. AWS's "not found" is an error.
 pub(super) async fn with_id(id: &str, cx: &Cx<'_>) -> Result<Option<NetworkInterface>> {
     let answer = cx.aws.ec2().describe_network_interfaces().network_interface_ids(id).send().await?;
     Ok(answer.network_interfaces.into_iter().flatten().find(|interface| interface.network_interface_id() == Some(id)))

@@ -10,10 +10,12 @@ use super::owners::{Owners, pairs};
 use super::{group_references, guard_duty, security_group};
 use crate::prelude::*;
 
+/// Returns the resources that have network interfaces in the subnet.
 pub(crate) async fn subnet_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     in_place(InterfaceFilter::Subnet(&r.physical_id), cx).await
 }
 
+/// Returns the resources whose interfaces have the security group, and the other groups whose rules name it.
 pub(crate) async fn group_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(id) = security_group::group_id(r, cx).await? else { return Ok(Vec::new()) };
     let (interfaces, rules) = join(in_place(InterfaceFilter::Group(&id), cx), group_references::blockers(&id, r, cx)).await;
@@ -22,6 +24,7 @@ pub(crate) async fn group_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Block
     Ok(found)
 }
 
+/// Returns a blocker for each resource that has network interfaces in `place`.
 async fn in_place<'a>(place: InterfaceFilter<'_>, cx: &'a Cx<'a>) -> Blockers<'a> {
     let interfaces = interfaces::find(cx, place).await?;
     if interfaces.is_empty() {
@@ -30,7 +33,8 @@ async fn in_place<'a>(place: InterfaceFilter<'_>, cx: &'a Cx<'a>) -> Blockers<'a
     Owners::new(place, cx).await?.blockers(&interfaces).await
 }
 
-/// Interfaces, endpoints, and security groups except the default one. The stack's subnets answer for the interfaces in them.
+/// Returns what blocks a VPC: interfaces, endpoints, and security groups except the default one.
+/// The stack's subnets answer for the interfaces in them.
 pub(crate) async fn vpc_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let (vpc, place) = (r.physical_id.as_str(), InterfaceFilter::Vpc(&r.physical_id));
     let mut interfaces = interfaces::find(cx, place).await?;
@@ -65,7 +69,8 @@ pub(crate) async fn vpc_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blocker
     Ok(found)
 }
 
-/// Many services create a security group, and delete it later.
+/// Returns the blocker for a security group that is not GuardDuty's.
+/// As a rule, one that no state records is only uncertain: many services create a security group, and delete it later.
 fn other_group<'a>(group: &SecurityGroup, owners: &Owners<'a, '_>) -> FoundBlocker<'a> {
     const GROUP: &str = "AWS::EC2::SecurityGroup";
     let [id, name] = [group.group_id(), group.group_name()].map(Option::unwrap_or_default);

@@ -8,6 +8,7 @@ use crate::blockers::holders::{deletes_one_naming, departs, holder};
 use crate::blockers::shared_reads::Batch;
 use crate::prelude::*;
 
+/// Deletes a network ACL. If it is in use, the error names its subnets.
 pub(crate) async fn network_acl(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = cx.aws.ec2().delete_network_acl().network_acl_id(&r.physical_id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
@@ -71,11 +72,13 @@ pub(crate) async fn association(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     replace.set_association_id(current_association.network_acl_association_id().map(str::to_owned)).send().await.deleted()
 }
 
+/// Lists the network ACLs that match the filters.
 async fn acls(cx: &Cx<'_>, filters: Vec<Filter>) -> Result<Vec<NetworkAcl>> {
     let call = cx.aws.ec2().describe_network_acls().set_filters(Some(filters));
     Ok(call.into_paginator().items().send().try_collect().await?)
 }
 
+/// Deletes one rule of a network ACL.
 pub(crate) async fn entry(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (acl, number, egress) = address(r)?;
     cx.aws.ec2().delete_network_acl_entry().network_acl_id(acl).rule_number(number).egress(egress).send().await.deleted()

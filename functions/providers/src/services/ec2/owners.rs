@@ -48,6 +48,7 @@ enum Owner<'i> {
 }
 
 impl<'i> Owner<'i> {
+    /// Reads the owner from the interface's type, description or attachment, without a call.
     fn from_interface(interface: &'i NetworkInterface) -> Self {
         let after = |start: &str| interface.description()?.strip_prefix(start);
         let is_agent = interface.interface_type().is_some_and(|kind| kind.as_str() == "agentic_ai");
@@ -63,12 +64,14 @@ impl<'i> Owner<'i> {
     }
 }
 
+/// Returns the function's name without the hyphen and the UUID that Lambda may append in an interface's description.
 fn without_uuid(name: &str) -> &str {
     let is_uuid = |end: &str| end.starts_with('-') && end.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
     let parts = name.len().checked_sub(37).and_then(|at| name.split_at_checked(at));
     parts.filter(|(_, end)| is_uuid(end)).map_or(name, |(function, _)| function)
 }
 
+/// Returns EC2's tags as pairs of key and value.
 pub(super) fn pairs(tags: &[Tag]) -> Vec<(String, String)> {
     tags.iter().filter_map(|tag| Some((tag.key.clone()?, tag.value.clone().unwrap_or_default()))).collect()
 }
@@ -80,13 +83,14 @@ pub(super) fn has_recorded_maker(tags: &[(String, String)], recorded: &[Recorded
     tags.iter().any(|(key, value)| names_owner(key) && recorded.iter().any(|recorded| recorded.physical_id == *value))
 }
 
-/// `None` for an instance that AWS does not list, such as one that a service runs in its own account.
+/// Reads an instance, or returns `None` for one that AWS does not list, such as one that a service runs in its own account.
 pub(super) async fn find_instance(id: &str, cx: &Cx<'_>) -> Result<Option<Instance>> {
     let answer = cx.aws.ec2().describe_instances().instance_ids(id).send().await?;
     let mut instances = answer.reservations().iter().flat_map(|reservation| reservation.instances());
     Ok(instances.find(|instance| instance.instance_id() == Some(id)).cloned())
 }
 
+/// Says whether the instance is shutting down or terminated.
 pub(super) fn is_ending(instance: &Instance) -> bool {
     let state = instance.state().and_then(|state| state.name());
     matches!(state, Some(InstanceStateName::ShuttingDown | InstanceStateName::Terminated))
@@ -104,6 +108,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         Ok(Owners { cx, place, recorded: cx.inventory.recorded().await?, left_behind: cx.inventory.left_behind().await? })
     }
 
+    /// Returns what the run does with this resource, or `None` if it does not record it.
     pub(super) fn course(&self, resource_type: &str, id: &str) -> Option<Course> {
         let identity = Identity { resource_type: resource_type.into(), physical_id: id.into() };
         self.recorded.iter().find(|recorded| recorded.is(&identity)).map(|recorded| recorded.course)
@@ -128,6 +133,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         Ok(found)
     }
 
+    /// Returns the resource that an interface belongs to, but `Unnamed` if it may be that of the stack's own task.
     /// A task's interface is attached to the instance on which it runs, and ends with the task. So the stack's own task does not
     /// make that instance a blocker.
     async fn owner_of<'i>(&self, interface: &'i NetworkInterface) -> Result<Owner<'i>> {
@@ -144,6 +150,8 @@ impl<'a, 'p> Owners<'a, 'p> {
         self.cx.asker == Asker::Check && can_pass(error, self.cx)
     }
 
+    /// Returns the blocker for an interface.
+    /// If the run records neither it nor its owner, Ebb asks AWS about the owner where it can.
     async fn blocker(&self, owner: Owner<'_>, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let id = interface.network_interface_id().unwrap_or_default();
         let named = |class| Ok(FoundBlocker::new(class, interfaces::name(interface)));
@@ -172,12 +180,14 @@ impl<'a, 'p> Owners<'a, 'p> {
         }
     }
 
+    /// Returns what the run does with the interface's mount target, or `None` if it does not record it.
     /// The description ends with the mount target's ID in parentheses.
     fn mount_target_course(&self, interface: &NetworkInterface) -> Option<Course> {
         let (_, id) = interface.description()?.strip_suffix(')')?.rsplit_once('(')?;
         self.course("AWS::EFS::MountTarget", id)
     }
 
+    /// Returns the blocker for a mount target of a file system that the run does not record.
     /// EFS deletes the interface together with its mount target, so the interface proves that the mount target exists.
     fn mount_target(&self, file_system: &str) -> FoundBlocker<'a> {
         let name = format!("a mount target of the file system {file_system}");
@@ -187,7 +197,8 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
-    /// Something that a delete of the run has left behind. No wait removes it, unless the stack has a custom resource for that.
+    /// Returns a blocker that no wait removes, if a delete of the run has left this resource behind.
+    /// Returns `None` if not, or if the stack has a custom resource that may remove it.
     pub(super) fn left_behind(&self, resource_type: &str, id: &str, name: &str) -> Option<FoundBlocker<'a>> {
         let is_left = self.left_behind.iter().any(|left| left.resource_type == resource_type && left.physical_id == id);
         let may_clean_up =
@@ -219,6 +230,8 @@ impl<'a, 'p> Owners<'a, 'p> {
         }
     }
 
+    /// Returns the blocker for an interface that names no owner. It is `Own` if it may be of a recorded resource, `Lasting` in
+    /// the check if it is abandoned and nothing of the run may have made it, and else `Uncertain`.
     async fn unnamed(&self, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let (name, id) = (interfaces::name(interface), interface.network_interface_id().unwrap_or_default());
         let class = if unnamed::may_be_own(interface, self.cx).await? { Class::Own } else { Class::Uncertain };
@@ -231,6 +244,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         Ok(self.unrecorded(class, name, pairs(interface.tag_set())).resource(INTERFACE, id))
     }
 
+    /// Returns the blocker for an interface of Lambda: the function if that still uses it, or else the interface itself.
     /// Lambda deletes its interfaces only some time after their last function. Ebb deletes those that Lambda has detached.
     async fn function(&self, function: &str, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let (cx, id) = (self.cx, interface.network_interface_id().unwrap_or_default().to_owned());
@@ -270,6 +284,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         }))
     }
 
+    /// Returns the blocker for a load balancer that the run does not record. If it is deleted, Ebb only waits for its interfaces.
     #[cfg(feature = "all-services")]
     async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
         let (run, region) = (self.cx.run, self.cx.aws.region());
@@ -282,12 +297,14 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
-    /// The demo's worker cannot ask.
+    /// Returns an uncertain blocker for a load balancer, because the demo's worker cannot ask.
     #[cfg(not(feature = "all-services"))]
     async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
         Ok(FoundBlocker::new(Class::Uncertain, format!("load balancer {name}")))
     }
 
+    /// Returns the blocker for the endpoint `id` that has this interface.
+    /// Ebb removes GuardDuty's only if the VPC is deleted, too.
     async fn endpoint_with(&self, id: &str, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let vpc = interface.vpc_id().unwrap_or_default();
         let endpoints = endpoints_in(self.cx, vpc).await?;
@@ -301,6 +318,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
+    /// Returns the blocker for an endpoint that is not GuardDuty's. Ebb waits for one that is being deleted.
     pub(super) fn endpoint(&self, found: &VpcEndpoint) -> FoundBlocker<'a> {
         let [id, service] = [found.vpc_endpoint_id(), found.service_name()].map(Option::unwrap_or_default);
         let name = format!("endpoint {id} of {service}");
@@ -312,6 +330,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         }
     }
 
+    /// Returns the blocker for an instance that the run does not record. Ebb waits for one that is ending.
     async fn instance(&self, id: &str) -> Result<FoundBlocker<'a>> {
         let name = format!("instance {id}");
         Ok(match find_instance(id, self.cx).await? {
@@ -322,13 +341,16 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
-    /// Only its service can terminate a managed instance. If the stack may have launched it, Ebb waits longer than [`GRACE`].
+    /// Says whether a service manages the instance, the stack may have launched it, and no tag names a recorded maker.
+    /// Only its service can terminate such an instance, so Ebb waits longer than [`GRACE`].
     fn may_be_ended_by_its_service(&self, instance: &Instance) -> bool {
         interfaces::is_managed(instance.operator())
             && !has_recorded_maker(&pairs(instance.tags()), self.recorded)
             && self.recorded.iter().any(|recorded| may_launch(&recorded.resource_type))
     }
 
+    /// Returns the blocker for a NAT gateway that the run does not record.
+    /// Ebb waits for one that is neither available nor pending.
     async fn nat_gateway(&self, id: &str) -> Result<FoundBlocker<'a>> {
         let answer = self.cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(id).send().await;
         let answer = answer.ignore(ebb_catalog::find(NAT_GATEWAY).gone)?;

@@ -9,6 +9,7 @@ use crate::blockers::shared_reads::Batch;
 use crate::ids::parts;
 use crate::prelude::*;
 
+/// Deletes a route table. If it is in use, the error names its associations.
 pub(crate) async fn route_table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = cx.aws.ec2().delete_route_table().route_table_id(&r.physical_id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
@@ -33,6 +34,7 @@ pub(crate) async fn associations<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blocker
     Ok(found)
 }
 
+/// Returns the class of an association of a route table, by whether the run deletes it, its subnet or its gateway's attachment.
 async fn class_of(association: &RouteTableAssociation, cx: &Cx<'_>) -> Result<Class> {
     if let Some(subnet) = association.subnet_id()
         && departs("AWS::EC2::Subnet", subnet, cx).await?
@@ -50,6 +52,7 @@ async fn class_of(association: &RouteTableAssociation, cx: &Cx<'_>) -> Result<Cl
     class_of_existing("AWS::EC2::SubnetRouteTableAssociation", id, is_ending, cx).await
 }
 
+/// Reads the targets of the routes to the recorded destination, for the comparison with the record.
 pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let (table, destination) = address(r)?;
     let answer = cx.aws.ec2().describe_route_tables().route_table_ids(table).send().await?;
@@ -77,7 +80,7 @@ pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current> 
     })))
 }
 
-/// The call must contain exactly one destination. Its form tells which parameter is needed.
+/// Deletes a route. The call must contain exactly one destination. Its form tells which parameter is needed.
 pub(crate) async fn route(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (table, destination) = address(r)?;
     let delete = cx.aws.ec2().delete_route().route_table_id(table);
@@ -91,6 +94,7 @@ pub(crate) async fn route(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     delete.send().await.deleted()
 }
 
+/// Returns the route's table and destination, from its id or else from its properties.
 fn address(r: &Resource) -> Result<(&str, &str)> {
     if let Some([table, destination]) = parts(&r.physical_id) {
         return Ok((table, destination));
@@ -105,6 +109,7 @@ fn address(r: &Resource) -> Result<(&str, &str)> {
     }
 }
 
+/// Removes the association of a subnet with a route table, by its recorded id.
 /// Every replacement gives the association a new id. For an old id, AWS answers "not found" although the table still has the
 /// subnet. Then the message of the table's delete names the subnet.
 pub(crate) async fn association(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

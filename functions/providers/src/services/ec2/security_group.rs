@@ -7,8 +7,8 @@ use crate::blockers;
 use crate::blockers::holders::are_all_awaited;
 use crate::prelude::*;
 
-/// For rules of other groups that refer to this one, Ebb names their groups and does not change them. If two groups of a stack
-/// refer to each other, each one removes its own rules.
+/// Deletes a security group. For rules of other groups that refer to this one, Ebb names their groups and does not change them.
+/// If two groups of a stack refer to each other, each one removes its own rules.
 pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(id) = group_id(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     let answer = cx.aws.ec2().delete_security_group().group_id(&id).send().await;
@@ -45,7 +45,8 @@ async fn revoke_references(id: &str, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
-/// The recorded id. Some states record the group's name, which is only unique in its VPC.
+/// Returns the group's id. Some states record its name, which is only unique in its VPC. Then Ebb looks the id up, and returns
+/// `None` if the VPC has no such group.
 pub(super) async fn group_id(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     if r.physical_id.starts_with("sg-") {
         return Ok(Some(r.physical_id.clone()));

@@ -5,7 +5,7 @@ use aws_sdk_ec2::types::{IpPermission, IpRange, Ipv6Range, PrefixListId, UserIdG
 
 use crate::prelude::*;
 
-/// In a default VPC, a missing rule is no error: the answer lists it as unknown.
+/// Revokes an inbound rule. In a default VPC, a missing rule is no error: the answer lists it as unknown.
 pub(crate) async fn ingress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let rule = Rule::from_resource(r, "Source")?;
     let revoke = cx.aws.ec2().revoke_security_group_ingress().group_id(rule.group);
@@ -13,6 +13,7 @@ pub(crate) async fn ingress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::gone(!answer.unknown_ip_permissions().is_empty()))
 }
 
+/// Revokes an outbound rule. One that the answer lists as unknown counts as already gone.
 pub(crate) async fn egress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let rule = Rule::from_resource(r, "Destination")?;
     let revoke = cx.aws.ec2().revoke_security_group_egress().group_id(rule.group);
@@ -35,6 +36,7 @@ struct Segments<'r> {
 }
 
 impl<'r> Rule<'r> {
+    /// Reads the rule's group, and its id or else its permission, from the record.
     /// `peer` begins the names of the properties with the rule's source or destination.
     fn from_resource(r: &'r Resource, peer: &str) -> Result<Self> {
         let (group, segments) = match r.physical_id.split('|').collect::<Vec<_>>().as_slice() {

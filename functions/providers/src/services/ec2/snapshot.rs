@@ -10,7 +10,8 @@ use crate::prelude::*;
 /// cdkd's tag with the volume's id. AWS never uses an id twice, so a snapshot with this tag is of this volume.
 const TAG: &str = "cdkd:final-snapshot-of";
 
-/// Whether the volume is saved. One call creates and tags the snapshot, so that a repeated call finds it again.
+/// Finds or starts the volume's final snapshot, and says whether it is complete.
+/// One call creates and tags the snapshot, so that a repeated call finds it again.
 pub(super) async fn final_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     if let Some(under_way) = SnapshotInProgress::from_context(cx) {
         let found = by_id(cx, &under_way.snapshot).await?;
@@ -25,6 +26,7 @@ pub(super) async fn final_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     SnapshotInProgress::begun(id, cx).seen(state(&found), cx)
 }
 
+/// Says whether the snapshot is complete, under way or has ended. One without a state counts as under way.
 fn state(snapshot: &Snapshot) -> State {
     match snapshot.state() {
         Some(SnapshotState::Completed) => State::Complete,
@@ -33,6 +35,7 @@ fn state(snapshot: &Snapshot) -> State {
     }
 }
 
+/// Reads the snapshot with this id, or returns `None` if AWS does not find it.
 async fn by_id(cx: &Cx<'_>, id: &str) -> Result<Option<Snapshot>> {
     let answer = cx.aws.ec2().describe_snapshots().snapshot_ids(id).send().await.ignore(&["InvalidSnapshot.NotFound"])?;
     let snapshots = answer.and_then(|a| a.snapshots).unwrap_or_default();
@@ -54,7 +57,7 @@ async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>> {
     Ok(found.into_iter().filter(usable).max_by_key(|s| s.state() == Some(&SnapshotState::Completed)))
 }
 
-/// `None` if the volume does not exist any more.
+/// Starts a final snapshot with cdkd's tag. Returns `None` if the volume does not exist any more.
 async fn create(r: &Resource, cx: &Cx<'_>) -> Result<Option<Snapshot>> {
     cx.fence.check().await?;
     let tag = Tag::builder().key(TAG).value(&r.physical_id).build();

@@ -11,6 +11,7 @@ use crate::blockers::shared_reads::Batch;
 use crate::final_snapshot::{Saved, then_delete};
 use crate::prelude::*;
 
+/// Deletes a volume, after its final snapshot if it needs one, and polls until it is gone.
 pub(crate) async fn volume(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let state = async { Ok(delete_state(find(r, cx).await?.as_ref())) };
     let poll =
@@ -18,7 +19,8 @@ pub(crate) async fn volume(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     then_delete(saved(r, cx), poll, r, cx).await
 }
 
-/// Whether the volume is saved. Someone may still write to an attached volume, so the snapshot waits until it is detached.
+/// Takes the final snapshot or polls it, unless the volume is gone or being deleted.
+/// Someone may still write to an attached volume, so that fails as in use, and the snapshot waits until it is detached.
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     let Some(volume) = find(r, cx).await? else { return Ok(Saved::Nothing) };
     if delete_state(Some(&volume)) != DeleteState::Exists {
@@ -31,7 +33,7 @@ async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     final_snapshot(r, cx).await
 }
 
-/// Whether the volume existed.
+/// Sends the delete, and says whether the volume existed. If it is attached, the error names its instances.
 async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     match cx.aws.ec2().delete_volume().volume_id(&r.physical_id).send().await.map_err(CallError::from) {
@@ -50,12 +52,14 @@ async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     }
 }
 
+/// Reads the volume, or returns `None` if it does not exist.
 async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<Volume>> {
     let answer = cx.aws.ec2().describe_volumes().volume_ids(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let volumes = answer.and_then(|a| a.volumes).unwrap_or_default();
     Ok(volumes.into_iter().find(|v| v.volume_id() == Some(&r.physical_id)))
 }
 
+/// Says how far the volume's delete is. A missing volume counts as deleted.
 fn delete_state(volume: Option<&Volume>) -> DeleteState {
     match volume.map(|v| v.state()) {
         None | Some(Some(VolumeState::Deleted)) => DeleteState::Deleted,
@@ -64,6 +68,7 @@ fn delete_state(volume: Option<&Volume>) -> DeleteState {
     }
 }
 
+/// Returns the instances and other resources to which the volume is attached.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let batch = Batch::with(&r.physical_id, "vol-", Batch::EC2, cx).await?;
     let call = cx.aws.ec2().describe_volumes().filters(filter("volume-id", &batch.ids));
@@ -71,6 +76,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     attachments(all.iter().find(|volume| volume.volume_id() == Some(&r.physical_id)), cx).await
 }
 
+/// Returns a blocker for each attachment of the volume, or none for a missing volume.
 async fn attachments<'a>(volume: Option<&Volume>, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     let Some(volume) = volume else { return Ok(found) };

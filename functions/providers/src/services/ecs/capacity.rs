@@ -6,6 +6,7 @@ use crate::blockers::holders::{Fit, awaited, deletes_one_naming, departs, holder
 use crate::prelude::*;
 use crate::services::ec2::holders::class_of_instance;
 
+/// Returns the first page of the cluster's container instances as blockers.
 /// ECS deregisters a container instance when its EC2 instance is terminated.
 pub(super) async fn instances<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let (ecs, cluster) = (cx.aws.ecs(), r.physical_id.as_str());
@@ -38,6 +39,7 @@ pub(super) async fn instances<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     Ok(found)
 }
 
+/// Returns the cluster's capacity providers as blockers.
 /// AWS deletes a cluster although some kinds of capacity provider are associated with it, so none is certain to block it.
 pub(super) async fn providers<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let answer = cx.aws.ecs().describe_clusters().clusters(&r.physical_id).send().await.ignore(cx.known.gone)?;

@@ -10,12 +10,14 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 /// An earlier delete was accepted: the service is DRAINING or INACTIVE, and only DescribeServices tells which.
 const NOT_ACTIVE: &[&str] = &["ServiceNotActiveException"];
 
+/// Deletes a service, and polls until it has drained.
 pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let at = ServiceAddress::from_resource(r, cx)?;
     let deleted = delete_and_poll(delete(&at, cx), delete_state(&at, cx), cx).await?;
     Ok(deleted.unwrap_or(cx.requested(CALLBACK_DELAY, "the service is DRAINING")))
 }
 
+/// Reads when the service was created, unless it is `INACTIVE`.
 /// The ARN of a service only contains its name, which another service can get after its delete.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let at = ServiceAddress::from_resource(r, cx)?;
@@ -33,6 +35,8 @@ struct ServiceAddress<'r> {
 }
 
 impl<'r> ServiceAddress<'r> {
+    /// Reads the service and its cluster from the record.
+    /// Fails if the cluster is unknown, or the id and the properties name different ones.
     fn from_resource(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         let malformed = || ProviderError::unreadable_id("a service's ARN or name, alone or with its cluster");
         let (service, recorded) = match unmasked_id(r)?.split('|').collect::<Vec<_>>()[..] {
@@ -62,7 +66,8 @@ impl<'r> ServiceAddress<'r> {
     }
 }
 
-/// Whether an active service existed. The delete is forced, because scaling may raise the task count again.
+/// Scales the service to zero and deletes it, and says whether it was active.
+/// The delete is forced, because scaling may raise the task count again.
 async fn delete(at: &ServiceAddress<'_>, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     let ecs = cx.aws.ecs();
@@ -79,6 +84,7 @@ async fn delete(at: &ServiceAddress<'_>, cx: &Cx<'_>) -> Result<bool> {
     Ok(delete.send().await.ignore(NOT_ACTIVE)?.is_some())
 }
 
+/// Reads whether the service is deleted, is draining or still exists. In a missing cluster, it counts as deleted.
 async fn delete_state(at: &ServiceAddress<'_>, cx: &Cx<'_>) -> Result<DeleteState> {
     let call = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service);
     let Some(answer) = call.send().await.ignore(&["ClusterNotFoundException"])? else { return Ok(DeleteState::Deleted) };

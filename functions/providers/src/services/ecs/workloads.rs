@@ -58,6 +58,7 @@ async fn by_family(definition: &str, cx: &Cx<'_>) -> Result<Class> {
     })
 }
 
+/// Stops a task. One that no longer exists is no error.
 async fn stop(cluster: &str, task: Option<String>, cx: &Cx<'_>) -> Result<()> {
     let stop = cx.aws.ecs().stop_task().cluster(cluster).set_task(task).reason("Ebb deletes the cluster");
     match stop.send().await.map_err(CallError::from) {
@@ -66,6 +67,7 @@ async fn stop(cluster: &str, task: Option<String>, cx: &Cx<'_>) -> Result<()> {
     }
 }
 
+/// Says whether the task is in this cluster, is not stopping, and belongs to no service.
 fn runs_alone(task: &Task, cluster: &str) -> bool {
     task.cluster_arn().map(last_part) == Some(last_part(cluster))
         && task.desired_status() != Some("STOPPED")

@@ -16,6 +16,8 @@ pub(super) struct Balancers<'a> {
 }
 
 impl<'a> Balancers<'a> {
+    /// Adds a controller's load balancer as a blocker that Ebb removes, and a guarded one as a leftover.
+    /// It ignores anyone else's.
     fn add(&mut self, owner: Owner, kind: &str, id: &str, name: &str, removal: impl Future<Output = Result<()>> + Send + 'a) {
         let found = match owner {
             Owner::Controller => {
@@ -29,6 +31,7 @@ impl<'a> Balancers<'a> {
     }
 }
 
+/// Finds the load balancers in the cluster's VPC that its controllers have made, classic ones too. A protected one stays.
 pub(super) async fn find<'a>(cluster: Cluster<'_>, cx: &'a Cx<'a>) -> Result<Balancers<'a>> {
     let mut found = Balancers::default();
     let all = cx.aws.elb().describe_load_balancers().into_paginator().items().send().try_collect().await?;
@@ -81,6 +84,7 @@ pub(super) async fn made_by(cluster: Cluster<'_>, arns: Vec<String>, cx: &Cx<'_>
     Ok(found)
 }
 
+/// Says whether the load balancer has deletion protection.
 /// `removeProtection` is for the resources of the stack, so Ebb leaves this protection on.
 async fn is_protected(arn: &str, cx: &Cx<'_>) -> Result<bool> {
     Ok(crate::services::elb::protection_of(arn, cx).await?.is_some())

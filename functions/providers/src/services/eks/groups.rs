@@ -11,7 +11,8 @@ const SECURITY_GROUP: &str = "AWS::EC2::SecurityGroup";
 /// After this time something else uses a group. It costs nothing, so the cluster does not wait any longer.
 const PATIENCE: Duration = Duration::from_secs(600);
 
-/// With `stay`, Ebb leaves all of them.
+/// Returns the target groups and security groups that the cluster's controllers have made, as blockers that Ebb removes.
+/// With `stay`, or ten minutes after the delete began, Ebb leaves all of them.
 pub(super) async fn blockers<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> Blockers<'a> {
     let found = |owner: Owner, name: String| match owner {
         Owner::Other => None,
@@ -50,11 +51,13 @@ pub(super) async fn blockers<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a
     Ok(all)
 }
 
+/// Says whether an inbound rule of `group` names the group `other`.
 fn admits(group: &SecurityGroup, other: &str) -> bool {
     group.ip_permissions().iter().flat_map(|rule| rule.user_id_group_pairs()).any(|pair| pair.group_id() == Some(other))
 }
 
-/// The controller has given the groups of the nodes a rule that admits this group, and AWS does not delete a group that a rule names.
+/// Revokes the inbound rules of the `admitting` groups that name `group`, and then deletes it. The controller has given the
+/// groups of the nodes a rule that admits this group, and AWS does not delete a group that a rule names.
 async fn remove(group: String, admitting: Vec<String>, cx: &Cx<'_>) -> Result<()> {
     let ec2 = cx.aws.ec2();
     for admitting_group in admitting {

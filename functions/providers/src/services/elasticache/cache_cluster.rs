@@ -10,6 +10,8 @@ const SNAPSHOT_EXISTS: &str = "SnapshotAlreadyExistsFault";
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the cache cluster is being deleted";
 
+/// Deletes a cache cluster, with a final snapshot if it needs one, and polls until it is gone.
+/// Refuses a member of a replication group.
 pub(crate) async fn cache_cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = name_of(r, "cluster:", cx)?;
     let Some(live) = find(id, cx).await? else { return Ok(Progress::AlreadyGone) };
@@ -40,11 +42,13 @@ pub(crate) async fn cache_cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Reads when the cache cluster was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = find(name_of(r, "cluster:", cx)?, cx).await?;
     Ok(Current::created(found.and_then(|cluster| millis(cluster.cache_cluster_create_time()?))))
 }
 
+/// Reads the cache cluster, or returns `None` if it does not exist.
 async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<CacheCluster>> {
     let answer = cx.aws.elasticache().describe_cache_clusters().cache_cluster_id(id).send().await.ignore(cx.known.gone)?;
     let found = answer.and_then(|a| a.cache_clusters).unwrap_or_default();

@@ -9,6 +9,7 @@ use crate::blockers::holders::{class_of_existing, departs, holder};
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
+/// Deletes a cache subnet group. If it is in use, the error names its cache clusters.
 pub(crate) async fn subnet_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let group = r.physical_id.as_str();
     let call = cx.aws.elasticache().delete_cache_subnet_group().cache_subnet_group_name(group);
@@ -16,6 +17,7 @@ pub(crate) async fn subnet_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     blockers::after_refusal(call, r, cx).await
 }
 
+/// Returns the cache clusters that use the subnet group.
 /// AWS has no filter for them, so the checks of a stack share the list of the account.
 pub(crate) async fn clusters_in_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.elasticache().describe_cache_clusters().into_paginator().items().send().try_collect().await?) };

@@ -6,15 +6,18 @@ use crate::final_snapshot;
 use crate::final_snapshot::{LONGEST_OF_CACHE, Saved, SnapshotInProgress, State, by_cloud_control, failed, then_delete};
 use crate::prelude::*;
 
+/// Deletes a replication group through Cloud Control, after its final snapshot if it needs one.
 pub(crate) async fn replication_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     then_delete(saved(r, cx), by_cloud_control(r, cx), r, cx).await
 }
 
+/// Reads when the group was created, unless it is missing or being deleted.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = find_active(&r.physical_id, cx).await?;
     Ok(Current::created(found.and_then(|group| millis(group.replication_group_create_time()?))))
 }
 
+/// Starts the group's final snapshot or polls it. A group that is missing or being deleted has nothing to save.
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     if let Some(under_way) = SnapshotInProgress::from_context(cx) {
         let state = state(&under_way.snapshot, cx).await?;
@@ -32,7 +35,8 @@ async fn find_active(id: &str, cx: &Cx<'_>) -> Result<Option<ReplicationGroup>> 
     Ok(ours.filter(|g| g.status() != Some("deleting")))
 }
 
-/// `None` if the group does not exist any more. With cluster mode off, AWS only accepts the id of the primary member.
+/// Starts a final snapshot and returns its name, or `None` if the group does not exist any more.
+/// With cluster mode off, AWS only accepts the id of the primary member.
 async fn create(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = final_snapshot::name(id, LONGEST_OF_CACHE, cx.clock.now());
     let call = cx.aws.elasticache().create_snapshot().snapshot_name(&name);
@@ -51,6 +55,7 @@ async fn create(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Result<Optio
     }
 }
 
+/// Returns the id of the group's primary member, or else of its first one. `None` if it has no members.
 fn primary(group: &ReplicationGroup) -> Option<&str> {
     let members = || group.node_groups().iter().flat_map(|n| n.node_group_members());
     let primary = members().find(|m| m.current_role() == Some("primary")).or_else(|| members().next());
@@ -76,6 +81,7 @@ async fn under_way(id: &str, group: &ReplicationGroup, cx: &Cx<'_>) -> Option<St
     final_snapshot::search(call.into_paginator().send(), |page| page.snapshots().iter().find(ours)?.snapshot_name.clone()).await
 }
 
+/// Reads how far the snapshot with this name is.
 async fn state(name: &str, cx: &Cx<'_>) -> Result<State> {
     let answer = cx.aws.elasticache().describe_snapshots().snapshot_name(name).send().await;
     let answer = answer.ignore(&["SnapshotNotFoundFault"]).map_err(ProviderError::about_another_resource)?;

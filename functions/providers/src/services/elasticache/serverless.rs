@@ -6,10 +6,12 @@ use crate::prelude::*;
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the cache is being deleted";
 
+/// Deletes a serverless cache that needs a final snapshot. Returns `None` for any other, which leaves it to Cloud Control.
 pub(crate) async fn with_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     if r.snapshot { delete(r, cx).await.map(Some) } else { Ok(None) }
 }
 
+/// Stores a name for the final snapshot, then deletes the cache with that snapshot, and polls until it is gone.
 async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (client, id) = (cx.aws.elasticache(), name_of(r, "serverlesscache:", cx)?);
     let found = client.describe_serverless_caches().serverless_cache_name(id).send().await.ignore(cx.known.gone)?;

@@ -17,6 +17,7 @@ pub(crate) fn catalog(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok((id != cx.run.account).then_some(id))
 }
 
+/// Returns a data blocker if the database has tables that are not the stack's, unless the request sets `deleteData`.
 /// The delete of a database drops its tables.
 pub(crate) async fn database_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     // The ID of a table ends with `database|table`. Glue has names in lower case.
@@ -36,17 +37,20 @@ pub(crate) async fn database_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
     Ok(Vec::from_iter(strangers.blocker("tables")))
 }
 
+/// Deletes a database. Without `deleteData`, it refuses one that still has tables.
 pub(crate) async fn database(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     crate::blockers::refuse(database_contents(r, cx).await?, r, cx).await?;
     cx.fence.check().await?;
     cx.aws.glue().delete_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }
 
+/// Reads when the database was created, for the comparison with its record.
 pub(crate) async fn current_database(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await?;
     Ok(Current::created(found.database().and_then(|database| database.create_time()).and_then(millis)))
 }
 
+/// Returns a data blocker if the registry has schemas that are not the stack's, unless the request sets `deleteData`.
 /// AWS deletes all schemas in a registry with it. Applications can have registered some of them, and no one can read a message
 /// without its schema.
 pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
@@ -66,12 +70,13 @@ pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
     Ok(Vec::from_iter(strangers.blocker("schemas").map(FoundBlocker::may_be_stale)))
 }
 
+/// Deletes a table from the data catalog.
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let GlueTable { catalog, database, name } = GlueTable::from_resource(r, cx)?;
     cx.aws.glue().delete_table().set_catalog_id(catalog).database_name(database).name(name).send().await.deleted()
 }
 
-/// Fails if the table does not exist.
+/// Reads the table, only to fail if it does not exist.
 pub(crate) async fn read_table(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let GlueTable { catalog, database, name } = GlueTable::from_resource(r, cx)?;
     cx.aws.glue().get_table().set_catalog_id(catalog).database_name(database).name(name).send().await?;
@@ -94,6 +99,7 @@ impl<'r> GlueTable<'r> {
     }
 }
 
+/// Returns the names of the database and the table, from the id or else from the properties.
 /// cdkd's own id is `database|table`. A table's name may contain `|`.
 fn database_and_table(r: &Resource) -> Result<(&str, &str)> {
     let recorded = r.address("DatabaseName")?;
@@ -108,6 +114,7 @@ fn database_and_table(r: &Resource) -> Result<(&str, &str)> {
         .ok_or_else(|| ProviderError::malformed_id("database|table"))
 }
 
+/// Deletes a connection from the data catalog.
 pub(crate) async fn connection(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some([catalog, name]) = registry_fields(r, ["CatalogId", "Name"])? {
         return cx.aws.glue().delete_connection().catalog_id(catalog).connection_name(name).send().await.deleted();

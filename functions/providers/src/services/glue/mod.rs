@@ -5,21 +5,23 @@ pub(super) mod running;
 
 use crate::prelude::*;
 
-/// The delete of an unknown name succeeds too. Running jobs continue until they end.
+/// Deletes a job. The delete of an unknown name succeeds too. Running jobs continue until they end.
 pub(crate) async fn job(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.glue().delete_job().job_name(&r.physical_id).send().await.deleted()
 }
 
+/// Reads when the job was created, for the comparison with its record.
 pub(crate) async fn current_job(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_job().job_name(&r.physical_id).send().await?;
     Ok(Current::created(found.job().and_then(|job| job.created_on()).and_then(millis)))
 }
 
+/// Deletes a security configuration.
 pub(crate) async fn security_configuration(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.glue().delete_security_configuration().name(&r.physical_id).send().await.deleted()
 }
 
-/// The delete of an unknown name succeeds too.
+/// Deletes a workflow. The delete of an unknown name succeeds too.
 pub(crate) async fn workflow(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.glue().delete_workflow().name(&r.physical_id).send().await.deleted()
 }

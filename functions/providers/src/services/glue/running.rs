@@ -7,10 +7,12 @@ use crate::prelude::*;
 const STOPPED_AT: &str = "stoppedAt";
 const DELETING: &str = "the trigger is being deleted";
 
+/// Returns the progress after Ebb has asked a crawler or a trigger to stop, and stores the time of that.
 fn stop_requested(callback_delay: Duration, note: &'static str, cx: &Cx<'_>) -> Progress {
     Progress::in_progress_with(callback_delay, note, json!({ STOPPED_AT: cx.clock.now() }))
 }
 
+/// Deletes a crawler, and stops it first if AWS says that it runs.
 /// Ebb tries the delete first, because most crawlers are not running. A long crawl may need minutes to stop.
 pub(crate) async fn crawler(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     const POLL: Duration = Duration::from_secs(2);
@@ -38,7 +40,7 @@ pub(crate) async fn crawler(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// An active trigger may fire during its delete, so Ebb stops it first.
+/// Deletes a trigger, and polls until it is gone. An active trigger may fire during its delete, so Ebb stops it first.
 pub(crate) async fn trigger(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     const POLL: Duration = Duration::from_secs(1);
     const MAX_WAIT: Duration = Duration::from_secs(30);

@@ -4,24 +4,28 @@ use super::policy::{Inline, managed_arn};
 use super::recorded_name;
 use crate::prelude::*;
 
+/// Reads the role's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_role().role_name(recorded_name(r)?).send().await?;
     let found = answer.role.map(|role| Current::identified(r, millis(role.create_date()), Some(role.role_id())));
     Ok(found.unwrap_or_default())
 }
 
+/// Reads the user's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_user().user_name(recorded_name(r)?).send().await?;
     let found = answer.user.map(|user| Current::identified(r, millis(user.create_date()), Some(user.user_id())));
     Ok(found.unwrap_or_default())
 }
 
+/// Reads the group's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_group().group_name(recorded_name(r)?).max_items(1).send().await?;
     let found = answer.group.map(|group| Current::identified(r, millis(group.create_date()), Some(group.group_id())));
     Ok(found.unwrap_or_default())
 }
 
+/// Reads the profile's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_instance_profile().instance_profile_name(recorded_name(r)?).send().await?;
     let to_current = |profile: aws_sdk_iam::types::InstanceProfile| {
@@ -30,6 +34,7 @@ pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Curren
     Ok(answer.instance_profile.map(to_current).unwrap_or_default())
 }
 
+/// Reads the policy's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let Some(policy) = cx.aws.iam().get_policy().policy_arn(managed_arn(r)?).send().await?.policy else {
         return Ok(Current::default());

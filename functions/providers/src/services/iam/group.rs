@@ -6,6 +6,7 @@ use super::{deleted, name, principals, recorded_name};
 use crate::blockers::holders::departs;
 use crate::prelude::*;
 
+/// Removes the group's policies and members, and then deletes it.
 /// Ebb reads the members from IAM, because members that are not in the state block the delete too.
 pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
@@ -48,6 +49,7 @@ pub(crate) async fn foreign_members<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bloc
     Ok(found)
 }
 
+/// Says whether this record makes `user` a member of `group`.
 fn adds(row: &Row, user: &str, group: &str) -> bool {
     let names = |property: &str, wanted: &str| {
         let listed = row.properties.get(property).map(json::items).unwrap_or_default();

@@ -19,7 +19,8 @@ pub(super) struct Inline<'r> {
 }
 
 impl<'r> Inline<'r> {
-    /// Where the policy is. If nothing has a policy with the recorded ID as its name, the name is that in `PolicyName`.
+    /// Returns the policy's name and its roles, groups and users. If nothing has a policy with the recorded ID as its name, the
+    /// name is that in `PolicyName`. In a parent that stays, a policy found that way needs a recorded document or a confirmation.
     pub(super) async fn find(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         let by_id = Inline::from_resource(r)?;
         let name = separate_policy_name(&r.physical_id, &r.properties).filter(|name| *name != by_id.name);
@@ -57,6 +58,7 @@ impl<'r> Inline<'r> {
         Ok(found.iter().map(|escaped| percent_decode_str(escaped).decode_utf8_lossy().into_owned()).collect())
     }
 
+    /// Reads the policy's name and its roles, groups and users from the record.
     /// If the state names none of them, Ebb cannot delete the policy, and must not report a success.
     fn from_resource(r: &'r Resource) -> Result<Self> {
         let (recorded, legacy_role) = match r.provisioned_by {
@@ -81,7 +83,7 @@ impl<'r> Inline<'r> {
     }
 }
 
-/// An inline policy only exists in its roles, groups and users.
+/// Deletes an inline policy from each recorded role, group and user, because it only exists in those.
 pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Inline { name: policy, roles, groups, users } = Inline::find(r, cx).await?;
     let iam = cx.aws.iam();
@@ -98,6 +100,7 @@ pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::gone(already))
 }
 
+/// Returns the recorded roles, or `None` if the state has no such list.
 /// An old id contains a role. It replaces the recorded role if that is masked and the only one.
 fn roles<'r>(r: &'r Resource, legacy_role: Option<&'r str>) -> Result<Option<Vec<&'r str>>> {
     let masked = match r.properties.get("Roles") {
@@ -165,6 +168,7 @@ struct Entity {
     is_bounded: bool,
 }
 
+/// Returns a blocker for each of these roles, groups and users.
 async fn holders<'a>(entities: Vec<Entity>, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     for Entity { kind, name, is_bounded } in entities {
@@ -182,6 +186,7 @@ struct Attached {
 }
 
 impl Attached {
+    /// Lists the groups, roles and users that have the policy as `usage`: `PermissionsPolicy` or `PermissionsBoundary`.
     async fn read(arn: &str, usage: &str, cx: &Cx<'_>) -> Result<Self> {
         let list = cx.aws.iam().list_entities_for_policy().policy_arn(arn).policy_usage_filter(usage.into());
         let mut pages = list.into_paginator().send();
@@ -194,7 +199,8 @@ impl Attached {
         Ok(found)
     }
 
-    /// Those that the stack did not attach. Roles that name the policy themselves are deleted before it.
+    /// Returns the groups, roles and users to which the stack did not attach the policy.
+    /// Roles that name the policy themselves are deleted before it.
     fn unrecorded(&self, r: &Resource) -> Vec<Entity> {
         let kinds = [("Group", "Groups", &self.groups), ("Role", "Roles", &self.roles), ("User", "Users", &self.users)];
         let others = kinds.into_iter().flat_map(|(kind, property, found)| {

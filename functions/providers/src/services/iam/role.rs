@@ -44,6 +44,7 @@ pub(crate) async fn profiles<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     holders(&list.into_paginator().items().send().try_collect().await?, cx).await
 }
 
+/// Returns a blocker for each of these instance profiles.
 async fn holders<'a>(profiles: &[InstanceProfile], cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
     for profile in profiles {
@@ -54,7 +55,8 @@ async fn holders<'a>(profiles: &[InstanceProfile], cx: &Cx<'_>) -> Blockers<'a> 
     Ok(found)
 }
 
-/// Removes the roles first. IAM would take the credentials from a running instance, but the plan deletes the instances before.
+/// Removes the profile's roles, and then deletes it.
+/// IAM would take the credentials from a running instance, but the plan deletes the instances before.
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let profile = name(&r.physical_id);

@@ -4,6 +4,7 @@
 use super::{deleted, name, recorded_name};
 use crate::prelude::*;
 
+/// Removes the user's memberships, policies, credentials and boundary, and then deletes it.
 pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let user = recorded_name(r)?;
     cx.aws.iam().get_user().user_name(user).send().await?;
@@ -19,7 +20,7 @@ pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     deleted(iam.delete_user().user_name(user).send().await, attachments)
 }
 
-/// Removes memberships and policies.
+/// Removes the user's memberships and policies, and returns their names for people.
 async fn grants(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
@@ -41,7 +42,8 @@ async fn grants(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     Ok(attachments)
 }
 
-/// Removes the password, access keys and MFA devices. A virtual device is a separate resource, so Ebb also deletes it.
+/// Removes the password, access keys and MFA devices, and returns their names for people.
+/// A virtual device is a separate resource, so Ebb also deletes it.
 async fn sign_in(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
@@ -64,7 +66,7 @@ async fn sign_in(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     Ok(attachments)
 }
 
-/// Removes SSH keys, service-specific credentials and signing certificates.
+/// Removes SSH keys, service-specific credentials and signing certificates, and returns their names for people.
 async fn credentials(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
@@ -94,8 +96,8 @@ async fn credentials(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     Ok(attachments)
 }
 
-/// Without a user name, IAM searches the keys of the caller, and its not-found error would hide a key that still exists. If
-/// the state does not record the user, Ebb asks IAM.
+/// Deletes an access key. Without a user name, IAM searches the keys of the caller, and its not-found error would hide a key that
+/// still exists. If the state does not record the user, Ebb asks IAM.
 pub(crate) async fn access_key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let key = r.physical_id.as_str();

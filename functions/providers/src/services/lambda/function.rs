@@ -16,6 +16,7 @@ const MAX_DETACH_TIME: Millis = 600_000;
 const DETACHED_AT: &str = "detached";
 const DELETING: &str = "Lambda is deleting the function";
 
+/// Deletes a function with all its versions, and then waits for its network interfaces if Lambda needs its role to delete them.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // With a qualifier, AWS would only delete that version and leave the function.
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?.function;
@@ -31,6 +32,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     answer
 }
 
+/// Removes the function from its VPC, and then deletes it. Only for one on managed instances does Ebb poll until it is gone.
 async fn delete_function(name: &str, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if cx.is_requested() {
         cx.aws.lambda().get_function().function_name(name).send().await?;
@@ -62,18 +64,20 @@ pub(crate) async fn token(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(token.map_or_else(Current::default, |token| Current::unique(None, "", &token)))
 }
 
-/// Lambda writes the offset without a colon: `2026-12-18T16:40:00.123+0000`.
+/// Parses a time of Lambda, which writes the offset without a colon: `2026-12-18T16:40:00.123+0000`.
 fn time(text: &str) -> Option<Millis> {
     let text = text.strip_suffix("+0000").map_or_else(|| text.to_owned(), |time| format!("{time}Z"));
     millis(&DateTime::from_str(&text, Format::DateTimeWithOffset).ok()?)
 }
 
+/// Says whether the record gives the function a subnet.
 fn is_in_vpc(r: &Resource) -> bool {
     let subnets = r.properties.get("VpcConfig").and_then(|vpc| vpc.get("SubnetIds")).and_then(Value::as_array);
     subnets.is_some_and(|subnets| !subnets.is_empty())
 }
 
-/// Whether Ebb can delete the function now. A delete during the update would stop the removal from the VPC.
+/// Removes the function from its VPC, or polls that update, and says whether Ebb can delete it now. That is also so after ten
+/// minutes, or if Lambda refuses the update. A delete during the update would stop the removal from the VPC.
 async fn is_detached(name: &str, cx: &Cx<'_>) -> Result<bool> {
     let lambda = cx.aws.lambda();
     let in_progress = |status: Option<&LastUpdateStatus>| status == Some(&LastUpdateStatus::InProgress);

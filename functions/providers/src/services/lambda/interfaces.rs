@@ -25,7 +25,8 @@ pub(super) fn is_waiting(cx: &Cx<'_>) -> bool {
     callback_context::get(cx, LISTED_AT).is_some()
 }
 
-/// For a function that no longer exists. `None` if there is nothing to wait for, or if Ebb may not read that.
+/// Returns the progress while Lambda deletes the interfaces of a deleted function, or a finished delete with a note if that takes
+/// too long. `None` if there is nothing to wait for, or if Ebb may not read that.
 pub(super) async fn wait(function: &str, r: &Resource, cx: &Cx<'_>) -> Option<Progress> {
     let before = callback_context::number(cx, LISTED_AT).unwrap_or_default();
     let listed_at = match awaited(function, r, cx).await {
@@ -59,6 +60,8 @@ enum Awaited {
     AsBefore,
 }
 
+/// Reads whether the deleted function has left interfaces that no other function uses.
+/// There is nothing to await unless the run deletes its role and leaves its network.
 async fn awaited(function: &str, r: &Resource, cx: &Cx<'_>) -> Result<Awaited> {
     let [subnets, groups] = ["SubnetIds", "SecurityGroupIds"].map(|name| {
         let ids = r.properties.get("VpcConfig").into_iter().flat_map(|vpc| json::items(&vpc[name]));
@@ -100,6 +103,7 @@ async fn awaited(function: &str, r: &Resource, cx: &Cx<'_>) -> Result<Awaited> {
     Ok(Awaited::Nothing)
 }
 
+/// Says whether the interface is in one of these subnets and has exactly these groups.
 /// Lambda has one interface for each combination of a subnet and a set of security groups:
 /// <https://docs.aws.amazon.com/lambda/latest/dg/configuration-vpc.html#configuration-vpc-enis>
 fn serves(interface: &NetworkInterface, subnets: &[&str], groups: &[&str]) -> bool {
@@ -109,6 +113,7 @@ fn serves(interface: &NetworkInterface, subnets: &[&str], groups: &[&str]) -> bo
         && groups.iter().all(|group| own.contains(group))
 }
 
+/// Says whether a function with this VPC configuration uses the interface.
 fn is_used_with(interface: &NetworkInterface, vpc: &VpcConfigResponse) -> bool {
     let [subnets, groups] =
         [vpc.subnet_ids(), vpc.security_group_ids()].map(|ids| Vec::from_iter(ids.iter().map(String::as_str)));

@@ -4,6 +4,7 @@ use super::{FunctionName, not_deleted};
 use crate::arn::check_region;
 use crate::prelude::*;
 
+/// Removes a statement from the policy of a function, a version or an alias.
 /// The last part of the id is the statement. The function is in a property, or in the part of the id before the statement.
 pub(crate) async fn permission(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (recorded, statement) = r.physical_id.rsplit_once('|').unwrap_or(("", &r.physical_id));
@@ -19,7 +20,7 @@ pub(crate) async fn permission(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     call.set_qualifier(name.qualifier.map(str::to_owned)).send().await.deleted()
 }
 
-/// Without the qualifier, the call would delete the URL of the unqualified function.
+/// Deletes the URL of a function or an alias. Without the qualifier, the call would delete the URL of the unqualified function.
 pub(crate) async fn url(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?;
     let qualifier = optional(r, "Qualifier")?.or(name.qualifier);
@@ -27,6 +28,7 @@ pub(crate) async fn url(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     call.set_qualifier(qualifier.map(str::to_owned)).send().await.deleted()
 }
 
+/// Deletes a configuration for asynchronous invocations.
 /// The id is `function|qualifier`. `$LATEST` and no qualifier mean the same configuration.
 pub(crate) async fn event_invoke_config(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (function, qualifier) = r.physical_id.split_once('|').unzip();
@@ -36,7 +38,8 @@ pub(crate) async fn event_invoke_config(r: &Resource, cx: &Cx<'_>) -> DeleteResu
     call.set_qualifier(qualifier.map(str::to_owned)).send().await.deleted()
 }
 
-/// With a version, DeleteFunction deletes that version. Without one, it deletes the function.
+/// Deletes one version of a function, and skips an id without a version's number: `DeleteFunction` would then delete the
+/// function.
 pub(crate) async fn version(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?;
     let version = name.qualifier.filter(|q| q.bytes().all(|b| b.is_ascii_digit()));
@@ -46,14 +49,14 @@ pub(crate) async fn version(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
-/// The id is the alias's ARN: the function's ARN followed by the alias.
+/// Deletes an alias. The id is its ARN: the function's ARN followed by the alias.
 pub(crate) async fn alias(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?;
     let alias = name.qualifier.ok_or_else(|| ProviderError::malformed_id("a function's ARN with an alias"))?;
     cx.aws.lambda().delete_alias().function_name(name.function).name(alias).send().await.deleted()
 }
 
-/// Functions that use the layer continue to work, because Lambda stores a copy.
+/// Deletes a version of a layer. Functions that use the layer continue to work, because Lambda stores a copy.
 pub(crate) async fn layer_version(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let malformed = || ProviderError::malformed_id("a layer version's ARN");
     let parts: Vec<&str> = unmasked_id(r)?.split(':').collect();
@@ -64,7 +67,8 @@ pub(crate) async fn layer_version(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.lambda().delete_layer_version().layer_name(layer).version_number(version).send().await.deleted()
 }
 
-/// AWS deletes a mapping later, and until then it may use network interfaces.
+/// Deletes an event source mapping, and polls until it is gone.
+/// AWS deletes it later, and until then it may use network interfaces.
 pub(crate) async fn event_source_mapping(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mapping = cx.aws.lambda().get_event_source_mapping().uuid(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let Some(mapping) = mapping else { return Ok(Progress::AlreadyGone) };

@@ -14,8 +14,9 @@ const MOST_DESCRIBED: usize = 100;
 const MOST_STACKS: usize = 20;
 const NESTED_STACK: &str = "AWS::CloudFormation::Stack";
 
-/// `cdk import` and `cdkd export` give a resource to CloudFormation. The answer has the first 100 resources of the stack, also of
-/// a deleted one: https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
+/// Asks whether a stack of CloudFormation has the resource, under each ID that it may have there. `cdk import` and `cdkd export`
+/// give a resource to CloudFormation. The answer has the first 100 resources of the stack, also of a deleted one:
+/// https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
 pub(crate) async fn owner(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let id = unmasked_id(r)?;
     let mut ids = Vec::from_iter(other_id(&r.resource_type, id, &r.attributes, cx.run));
@@ -43,6 +44,7 @@ pub(crate) async fn stack_name(resource_type: &str, id: &str, cx: &Cx<'_>) -> Re
     Ok(if has_it { resources[0].stack_name.clone() } else { None })
 }
 
+/// Sends the request and returns its resources, or none if CloudFormation says that no such stack exists.
 async fn described(request: DescribeStackResourcesFluentBuilder) -> Result<Vec<StackResource>> {
     match request.send().await {
         Ok(found) => Ok(found.stack_resources.unwrap_or_default()),
@@ -54,6 +56,7 @@ async fn described(request: DescribeStackResourcesFluentBuilder) -> Result<Vec<S
     }
 }
 
+/// Reads which stack of CloudFormation has a resource with this ID, whether it still claims `r`, and what else it has.
 async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let request = cx.aws.cloudformation().describe_stack_resources();
     let mut resources = described(request.clone().physical_resource_id(id)).await?;
@@ -84,6 +87,7 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     })
 }
 
+/// Reads the resources of all stacks in the tree of `stack_id`, from its root and for at most 20 stacks.
 /// A nested stack has the ID of the outermost one in `RootId`, and its own ID is the physical ID of a resource of its parent:
 /// https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_Stack.html
 pub(crate) async fn tree(stack_id: &str, cx: &Cx<'_>) -> Result<Standing> {
@@ -109,14 +113,17 @@ pub(crate) async fn tree(stack_id: &str, cx: &Cx<'_>) -> Result<Standing> {
     Ok(tree)
 }
 
+/// Says whether CloudFormation has deleted the resource, or has retained it in a delete.
 fn has_let_go(found: &StackResource) -> bool {
     matches!(found.resource_status(), Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped))
 }
 
+/// Returns the words that tell people that this stack of CloudFormation has the resource.
 fn claim_of(stack: &str) -> String {
     format!("the CloudFormation stack {stack} has it")
 }
 
+/// Returns a fingerprint of the type, the logical ID and the physical ID of each resource that is settled in its stack.
 fn fingerprints(resources: &[StackResource]) -> Vec<String> {
     let mut all = Vec::new();
     for found in resources.iter().filter(|found| is_settled(found)) {
@@ -129,6 +136,7 @@ fn fingerprints(resources: &[StackResource]) -> Vec<String> {
     all
 }
 
+/// Says whether the resource is firmly in its stack: it was created or imported, and at most updated since.
 /// A resource that CloudFormation is creating, importing or deleting may still drop out of the stack.
 fn is_settled(found: &StackResource) -> bool {
     use ResourceStatus::{
@@ -150,13 +158,14 @@ fn is_settled(found: &StackResource) -> bool {
     )
 }
 
+/// Says whether a resource that CloudFormation has found by the ID is `r`: it has the same type, and an ID alone identifies one.
 /// CloudFormation looks an ID up without its type, so a queue and a table with one name find the same stack.
 fn is_same_resource(r: &Resource, found: &StackResource) -> bool {
     let is_same_type = found.resource_type().is_some_and(|name| usual_name(name) == usual_name(&r.resource_type));
     is_same_type && is_whole_address(&r.resource_type)
 }
 
-/// `Table` and `GlobalTable` name one thing.
+/// Returns the one name by which Ebb compares a type that has two. `Table` and `GlobalTable` name one thing.
 fn usual_name(resource_type: &str) -> &str {
     ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type)
 }

@@ -22,6 +22,7 @@ struct DescribedSnapshot {
 }
 
 impl DescribedSnapshot {
+    /// Creates a description with this time and this status in lower case, without tags or accounts.
     fn new(created_at: Option<&DateTime>, status: Option<&str>) -> DescribedSnapshot {
         DescribedSnapshot {
             created_at: created_at.and_then(millis),
@@ -31,6 +32,7 @@ impl DescribedSnapshot {
     }
 }
 
+/// Deletes a snapshot or the automated backups of a database, and polls until that is gone.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match find(r, cx).await?.status.as_str() {
         "deleted" => return Ok(Progress::AlreadyGone),
@@ -43,10 +45,13 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(POLL, "AWS is deleting it"))
 }
 
+/// Reads when the snapshot was created. Automated backups have no such time.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current::created(find(r, cx).await?.created_at))
 }
 
+/// Reads the copy's tags, and whether it is still in use: it is shared with another account, or it is the backups of a database
+/// that exists.
 pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let DescribedSnapshot { status, mut tags, arn, mut accounts, .. } = find(r, cx).await?;
     let (id, rds) = (&r.physical_id, cx.aws.rds());
@@ -73,11 +78,13 @@ pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     Ok(Standing { claim: shared_with(&accounts), tags, ..Standing::default() })
 }
 
+/// Says whether these automated backups are of a cluster, and not of an instance.
 /// The ID of automated backups is the resource ID of their database.
 fn is_of_cluster(r: &Resource) -> bool {
     r.physical_id.starts_with("cluster-")
 }
 
+/// Reads the snapshot or the backups. If AWS does not list them, it fails with the type's error for a missing resource.
 async fn find(r: &Resource, cx: &Cx<'_>) -> Result<DescribedSnapshot> {
     let (id, aws) = (unmasked_id(r)?, cx.aws);
     let rds_tags =
@@ -138,6 +145,7 @@ async fn find(r: &Resource, cx: &Cx<'_>) -> Result<DescribedSnapshot> {
     found.ok_or_else(|| missing(cx))
 }
 
+/// Sends the delete call for this kind of copy, without waiting for its end.
 async fn send_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let (id, aws) = (&r.physical_id, cx.aws);
     match r.resource_type.as_str() {
@@ -157,6 +165,7 @@ async fn send_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
+/// Returns the final error for a type that is no known kind of copy.
 fn no_copy() -> ProviderError {
     ProviderError::refuse(Code::NoProvider, "Ebb does not know this kind of snapshot")
 }

@@ -11,7 +11,8 @@ const GONE: &[&str] = &["NotFoundException", "ResourceNotFoundException"];
 const NOT_IN_RDS: &[&str] =
     &["DBClusterNotFoundFault", "DBInstanceNotFound", "DBInstanceNotFoundFault", "DBProxyNotFoundFault", "InvalidParameterValue"];
 
-/// Why the group is in use. `None` if it has no writer.
+/// Names a resource that exists and writes to the log group, or returns `None` if it finds none. That is the owner that the
+/// group's name implies or, only if the request confirms the group, a function that is configured for it.
 pub(super) async fn existing(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = any_name_of(r, "log-group:", cx)?.trim_end_matches(":*");
     if let Some(owner) = LogOwner::from_group_name(name)
@@ -43,6 +44,7 @@ async fn function_that_names(group: &str, cx: &Cx<'_>) -> Result<Option<String>>
     Ok(None)
 }
 
+/// Asks the owner's service whether the resource that a log group is named after exists.
 async fn exists(owner: LogOwner<'_>, cx: &Cx<'_>) -> Result<bool> {
     let aws = cx.aws;
     Ok(match owner {

@@ -20,10 +20,13 @@ use ebb_model::text;
 use super::tags::{self, tag};
 use crate::prelude::*;
 
+/// Says whether the resource comes from a list of leftovers.
 pub(crate) fn is_leftover(r: &Resource) -> bool {
     r.remnant.as_ref().is_some_and(|remnant| remnant.origin == Origin::Leftover)
 }
 
+/// Reads whether a leftover is in use again: CloudFormation has it, something writes to it, or it is shared with another account.
+/// If not, it also reads its tags, and the replicas of a table.
 pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     match r.resource_type.as_str() {
         VOLUME => return volume_snapshot::standing(r, cx).await,
@@ -45,10 +48,12 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     Ok(Standing { claim, unlisted_copies, tags, ..in_cloudformation })
 }
 
+/// Returns the claim that a resource is shared with these accounts, or `None` if there are none.
 fn shared_with(accounts: &[String]) -> Option<String> {
     (!accounts.is_empty()).then(|| format!("it is shared with {}", text::first(accounts, 3, ", ")))
 }
 
+/// Reads which key an alias names, and fails if the alias does not exist.
 /// An alias has no ID of its own. The key that it names shows whether it is still the same one.
 pub(crate) async fn current_alias(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let name = Arn::parse(&r.physical_id).map_or(&*r.physical_id, |arn| arn.resource).trim_start_matches("alias/");
@@ -61,7 +66,7 @@ pub(crate) async fn current_alias(r: &Resource, cx: &Cx<'_>) -> Result<Current> 
     Err(CallError::inside("NotFoundException", "the account has no alias with this name").into())
 }
 
-/// For a list without the snapshot that the call has named.
+/// Returns the type's error for a missing resource, for a list without the snapshot that the call has named.
 fn missing(cx: &Cx<'_>) -> ProviderError {
     CallError::inside(cx.known.gone.first().copied().unwrap_or_default(), "AWS does not list it").into()
 }

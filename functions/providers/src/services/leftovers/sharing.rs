@@ -8,12 +8,14 @@ use ebb_model::json::{items, texts};
 use crate::prelude::*;
 use crate::services::tags::arn_of;
 
+/// Returns the other accounts that the resource's policy admits, with `all` for everyone. Without a policy there are none.
 pub(super) async fn other_accounts(r: &Resource, cx: &Cx<'_>) -> Result<Vec<String>> {
     let Some(policy) = policy(r, cx).await?.filter(|policy| !policy.is_empty()) else { return Ok(Vec::new()) };
     let policy = serde_json::from_str(&policy).map_err(|_| ProviderError::invalid_response("its policy is not JSON"))?;
     Ok(admitted(&policy, &cx.run.account))
 }
 
+/// Reads the policy of a table, a key, a bucket or a secret. Returns `None` if it has none, and for any other type.
 async fn policy(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let (id, aws) = (unmasked_id(r)?, cx.aws);
     Ok(match r.resource_type.as_str() {
@@ -52,12 +54,13 @@ pub(super) fn admitted(policy: &Value, own: &str) -> Vec<String> {
     accounts.into_iter().collect()
 }
 
+/// Returns the account in an ARN, or any other text as it is.
 fn account_in(name: &str) -> &str {
     Arn::parse(name).map_or(name, |arn| arn.account)
 }
 
-/// The accounts that one key of a condition demands. `StringNotEquals` or `StringEqualsIfExists` name an account without
-/// demanding it.
+/// Returns the fewest accounts that one key of a condition demands, or `None` if no key demands any.
+/// `StringNotEquals` or `StringEqualsIfExists` name an account without demanding it.
 fn limited_to(condition: &Value) -> Option<Vec<&str>> {
     let operators = ["ArnEquals", "ArnLike", "StringEquals", "StringEqualsIgnoreCase", "StringLike"];
     let demanded = operators.iter().filter_map(|operator| condition[*operator].as_object()).flat_map(Map::values);

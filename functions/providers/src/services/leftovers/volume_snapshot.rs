@@ -6,6 +6,7 @@ use ebb_model::provider::standing::Standing;
 use super::{missing, shared_with, tag};
 use crate::prelude::*;
 
+/// Deletes the snapshot of a volume.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // The read lets a closed fence ask whether it exists.
     find(r, cx).await?;
@@ -13,10 +14,12 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.ec2().delete_snapshot().snapshot_id(&r.physical_id).send().await.deleted()
 }
 
+/// Reads when the snapshot was started, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current::created(find(r, cx).await?.start_time().and_then(millis)))
 }
 
+/// Reads the snapshot's tags, and the accounts with which it is shared.
 pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let tags = find(r, cx).await?.tags().iter().map(|found| tag(found.key(), found.value())).collect();
     let read = cx.aws.ec2().describe_snapshot_attribute().snapshot_id(&r.physical_id);
@@ -26,6 +29,7 @@ pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     Ok(Standing { claim: shared_with(&accounts), tags, ..Standing::default() })
 }
 
+/// Reads the snapshot. If AWS does not list it, it fails with the type's error for a missing resource.
 async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Snapshot> {
     let found = cx.aws.ec2().describe_snapshots().snapshot_ids(unmasked_id(r)?).send().await?;
     found.snapshots.into_iter().flatten().find(|found| found.snapshot_id() == Some(&r.physical_id)).ok_or_else(|| missing(cx))

@@ -50,6 +50,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
+/// Adds each replication group to `listing`, with its key.
 async fn groups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_replication_groups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -61,7 +62,8 @@ async fn groups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-/// Without cluster mode, a snapshot names only a member, such as `cache-001`. It is listed as a copy of the member and of its group.
+/// Adds each cache snapshot to `listing`, with its key and its source. Without cluster mode, a snapshot names only a member, such
+/// as `cache-001`. It is listed as a copy of the member and of its group.
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -80,6 +82,7 @@ async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each serverless cache to `listing`, with its key.
 async fn serverless_caches(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_caches().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -91,6 +94,7 @@ async fn serverless_caches(listing: &mut ReadList, aws: &Clients) -> Result<()> 
     Ok(())
 }
 
+/// Adds each snapshot of a serverless cache to `listing`, with its key and its source.
 async fn serverless_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_cache_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -104,6 +108,7 @@ async fn serverless_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<(
     Ok(())
 }
 
+/// Adds each cluster of MemoryDB to `listing`, with its key.
 async fn memory_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -115,6 +120,7 @@ async fn memory_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each snapshot of MemoryDB to `listing`, with its key and its source.
 async fn memory_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -127,6 +133,8 @@ async fn memory_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Returns the group in a member's name, such as `cache` in `cache-001`, or `None` if it does not end in a hyphen and three
+/// digits.
 fn group_of(member: &str) -> Option<&str> {
     let (group, number) = member.rsplit_once('-')?;
     (number.len() == 3 && number.bytes().all(|digit| digit.is_ascii_digit())).then_some(group)

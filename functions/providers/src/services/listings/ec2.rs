@@ -24,6 +24,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
+/// Adds each volume that is not deleted or being deleted to `listing`, with its key and the instance with which AWS deletes it.
 async fn volumes(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_volumes().include_managed_resources(true).max_results(500).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -41,6 +42,7 @@ async fn volumes(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each of the account's own snapshots to `listing`, with its key and its volume.
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_snapshots().owner_ids("self").max_results(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {

@@ -46,6 +46,7 @@ impl ListedItem {
         ListedItem { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..ListedItem::default() }
     }
 
+    /// Marks the item as a copy of `source`. With `is_automatic`, AWS deletes it with that source.
     fn copy_of(self, source: Option<&str>, is_automatic: bool) -> ListedItem {
         ListedItem { source: source.map(str::to_owned), is_automatic, ..self }
     }
@@ -79,12 +80,14 @@ pub(super) struct ReadList {
 }
 
 impl ReadList {
+    /// Counts a page that was read, and fails if there are more than `MOST_PAGES`.
     fn count_page(&mut self) -> Result<()> {
         self.pages += 1;
         if self.pages > MOST_PAGES { Err(too_long()) } else { Ok(()) }
     }
 }
 
+/// Returns the final error for a list with more pages than Ebb reads.
 pub(super) fn too_long() -> ProviderError {
     ProviderError::refuse(Code::NotChecked, "AWS returns more pages of results than Ebb reads")
 }
@@ -94,7 +97,7 @@ const ALL: &[&[List]] = &[rds::LISTS, ec2::LISTS, caches::LISTS, others::LISTS, 
 #[cfg(not(feature = "all-services"))]
 const ALL: &[&[List]] = &[ec2::LISTS, stores::LISTS];
 
-/// Reads the `wanted` lists at the same time.
+/// Reads the `wanted` lists at the same time. A list that fails has its error in its `ReadList`, with the items read so far.
 pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<Vec<(&'static List, Arc<ReadList>)>> {
     let mut reads = Vec::new();
     for list in ALL.iter().copied().flatten() {
@@ -105,6 +108,7 @@ pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<
     join_all(reads).await.into_iter().collect()
 }
 
+/// Reads one list for at most 20 seconds, once for all checks that share their reads. Its error goes into the `ReadList`.
 async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Arc<ReadList>)> {
     let read = async {
         let mut listing = ReadList::default();

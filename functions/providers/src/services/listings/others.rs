@@ -90,6 +90,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
+/// Adds each cluster of Redshift to `listing`, with its key.
 async fn warehouses(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshift().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -101,6 +102,7 @@ async fn warehouses(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each namespace of Redshift Serverless to `listing`, with its key.
 async fn namespaces(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_namespaces().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -112,6 +114,7 @@ async fn namespaces(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each snapshot of Redshift Serverless to `listing`, with its key and its namespace.
 async fn namespace_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_snapshots().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -123,6 +126,7 @@ async fn namespace_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()
     Ok(())
 }
 
+/// Adds each graph of Neptune Analytics to `listing`, with its key.
 async fn graphs(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graphs().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -134,6 +138,7 @@ async fn graphs(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each snapshot of a graph to `listing`, with its key and its source.
 async fn graph_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graph_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -145,7 +150,7 @@ async fn graph_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-/// The lists of this service have no keys.
+/// Adds each elastic cluster to `listing`. The lists of this service have no keys, so Ebb reads each cluster for its key.
 async fn elastic_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -159,6 +164,7 @@ async fn elastic_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each manual snapshot of an elastic cluster to `listing`, with its key and its source.
 async fn elastic_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_cluster_snapshots().snapshot_type("manual").into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -174,6 +180,7 @@ async fn elastic_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> 
     Ok(())
 }
 
+/// Adds each file system of FSx to `listing`, with its key.
 async fn file_systems(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_file_systems().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -185,8 +192,8 @@ async fn file_systems(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-/// AWS deletes the automatic backups with the file system.
-/// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteFileSystem.html>
+/// Adds each backup of FSx to `listing`, with its key and its file system. AWS deletes the automatic backups with the file
+/// system. <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteFileSystem.html>
 async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -203,6 +210,7 @@ async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds the recovery points of all backup vaults to `listing`, with their keys.
 async fn recovery_points(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.backup().list_backup_vaults().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -214,6 +222,8 @@ async fn recovery_points(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds the vault's recovery points to `listing`, unless they are being deleted.
+/// A vault that Ebb may not read is noted as hidden.
 async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let call = aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).max_results(1000);
     let mut pages = call.into_paginator().send();
@@ -238,6 +248,7 @@ async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result
     }
 }
 
+/// Adds the snapshots of Redshift to `listing`, with their keys and sources. One can appear twice.
 /// Only with `ClusterExists` false does Redshift promise to list the snapshots of deleted clusters.
 /// <https://docs.aws.amazon.com/redshift/latest/APIReference/API_DescribeClusterSnapshots.html>
 async fn warehouse_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {

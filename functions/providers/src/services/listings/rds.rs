@@ -53,7 +53,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-/// The data of a member is that of its cluster.
+/// Adds each database instance outside a cluster to `listing`, with its key. The data of a member is that of its cluster.
 async fn instances(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_instances().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -65,6 +65,7 @@ async fn instances(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each database cluster to `listing`, with its key.
 async fn clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -76,6 +77,7 @@ async fn clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each snapshot of an instance to `listing`, with its key and its source.
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -88,6 +90,7 @@ async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each snapshot of a cluster to `listing`, with its key and its source.
 async fn cluster_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_cluster_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -101,6 +104,7 @@ async fn cluster_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> 
     Ok(())
 }
 
+/// Adds the automated backups of instances to `listing`, with their keys and sources.
 async fn backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_instance_automated_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await.ignore(&["DBInstanceAutomatedBackupNotFound"])?.flatten() {
@@ -113,6 +117,7 @@ async fn backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds the automated backups of clusters to `listing`, with their keys and sources.
 async fn cluster_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_cluster_automated_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await.ignore(&["DBClusterAutomatedBackupNotFoundFault"])?.flatten() {
@@ -126,6 +131,7 @@ async fn cluster_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Says whether automated backups with this status are of a database that exists in this region.
 /// A backup that has outlived its database is `retained`, and one from another region is `replicating`.
 fn has_its_database(status: Option<&str>) -> bool {
     matches!(status, Some("active" | "creating"))

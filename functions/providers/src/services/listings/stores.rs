@@ -44,6 +44,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
+/// Adds each table to `listing`, with its key. A table that Ebb may not read is noted as hidden.
 async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.dynamodb().list_tables().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -62,6 +63,7 @@ async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Reads a table's key, or returns `None` if the table is missing or being deleted.
 /// A teardown does not wait until a table has vanished, so one that is being deleted must not hold the key of the next stack.
 async fn table(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     let answer = aws.dynamodb().describe_table().table_name(name).send().await.ignore(&["ResourceNotFoundException"])?;
@@ -69,6 +71,8 @@ async fn table(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     Ok(table.map(|table| ListedItem::new(Some(name), table.sse_description().and_then(|sse| sse.kms_master_key_arn()))))
 }
 
+/// Adds each bucket of the region to `listing`, with its default key.
+/// One that Ebb may not read is noted as hidden, unless its own policy denies the read.
 async fn buckets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.s3().list_buckets().bucket_region(aws.region()).max_buckets(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -89,7 +93,8 @@ async fn buckets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
-/// With its default key. S3 still lists a bucket for a while after its delete.
+/// Reads a bucket's default key, or returns `None` if the bucket is missing or has no encryption configuration.
+/// S3 still lists a bucket for a while after its delete.
 async fn bucket(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     let answer = aws.s3().get_bucket_encryption().bucket(name).send().await;
     let answer = answer.ignore(&["NoSuchBucket", "ServerSideEncryptionConfigurationNotFoundError"])?;
@@ -98,7 +103,8 @@ async fn bucket(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
     Ok(Some(ListedItem::new(Some(name), key)))
 }
 
-/// A secret that a service manages, such as the password of a database, is deleted with its resource.
+/// Adds each secret to `listing`, with its key, unless it is scheduled for deletion or a service manages it.
+/// A managed one, such as the password of a database, is deleted with its resource.
 async fn secrets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.secrets().list_secrets().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -110,6 +116,7 @@ async fn secrets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     Ok(())
 }
 
+/// Adds each `SecureString` parameter to `listing`, with its key.
 async fn parameters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let encrypted = ParameterStringFilter::builder().key("Type").values("SecureString").build();
     let encrypted = encrypted.map_err(|_| ProviderError::invalid_response("the filter for parameters is incomplete"))?;

@@ -13,6 +13,8 @@ const REPLICA: &str = "replica";
 const NO_SNAPSHOT: &str =
     "the database was a read replica: AWS takes no final snapshot of a replica, and its source has the data";
 
+/// Takes the next step in the delete of a cluster or an instance: leaves its global cluster, names the final snapshot, sends the
+/// delete, or polls. Refuses a database that is protected or was renamed.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kind = DatabaseKind::for_resource(r);
     let id = kind.id(r, cx)?;
@@ -62,6 +64,8 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
+/// Sends the delete, with the final snapshot `snapshot` if there is one.
+/// After a refusal, Ebb chooses a new name for the snapshot, deals with the cluster's instances, or starts a stopped cluster.
 async fn send_delete(
     kind: &DatabaseKind,
     r: &Resource,
@@ -88,6 +92,7 @@ async fn send_delete(
     }
 }
 
+/// Reads the database's creation time, unique ID and key, for the comparison with its record. Refuses one that was renamed.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let kind = DatabaseKind::for_resource(r);
     let found = kind.find(kind.id(r, cx)?, cx).await?;
@@ -96,11 +101,13 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     Ok(Current { key: found.key, ..Current::identified(r, found.created_at, found.unique_id.as_deref()) })
 }
 
+/// Says whether a database has the recorded name, or the recorded unique ID under another name.
 pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let kind = DatabaseKind::for_resource(r);
     Ok(kind.find(kind.id(r, cx)?, cx).await?.is_some() || kind.name_by_unique_id(r, cx).await?.is_some())
 }
 
+/// Fails with `Renamed` if the recorded database now has another name.
 /// People rename a database to save it, or to restore another one under its name. `by_name` is the one that has that name now.
 async fn refuse_renamed(by_name: Option<&Database>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
     if by_name.is_some_and(|found| found.unique_id.is_none() || found.unique_id.as_deref() == r.unique_id()) {
@@ -112,13 +119,14 @@ async fn refuse_renamed(by_name: Option<&Database>, r: &Resource, cx: &Cx<'_>) -
     }
 }
 
-/// Nothing protects a database that is being deleted.
+/// Returns `"on"` if the database has deletion protection, or `None` if it has none, is missing or is being deleted.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let kind = DatabaseKind::for_resource(r);
     let database = kind.find(kind.id(r, cx)?, cx).await?;
     Ok(on(database.is_some_and(|database| database.protected && !database.deleting)))
 }
 
+/// Switches the deletion protection on, or off for `None`. Returns a progress only while a stopped cluster has to start first.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<Option<Progress>> {
     let kind = DatabaseKind::for_resource(r);
     let id = kind.id(r, cx)?;

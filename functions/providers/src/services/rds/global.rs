@@ -25,7 +25,7 @@ pub(super) async fn global_cluster(database: &Database, r: &Resource, id: &str, 
     }
 }
 
-/// `None` if the cluster is not a member of the global cluster (any more).
+/// Removes the cluster from its global cluster. Returns `None` if it is not a member of it (any more).
 pub(super) async fn leave(global: &str, id: &str, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let Some(member) = member(global, id, cx).await? else { return Ok(None) };
     let call = cx.aws.rds().remove_from_global_cluster().global_cluster_identifier(global).db_cluster_identifier(member);
@@ -41,6 +41,7 @@ async fn member(global: &str, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(ours.and_then(|ours| arn_in(ours, id, cx)).map(str::to_owned))
 }
 
+/// Returns the ARN of this region's cluster `id` among the members of `global`, or `None` if it is no member.
 fn arn_in<'a>(global: &'a GlobalCluster, id: &str, cx: &Cx<'_>) -> Option<&'a str> {
     let is_ours = |arn: &&str| {
         Arn::parse(arn).is_some_and(|a| a.region == cx.aws.region() && is_same(a.resource.strip_prefix("cluster:"), id))

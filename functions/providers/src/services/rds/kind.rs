@@ -36,6 +36,7 @@ pub(super) struct Database {
 }
 
 impl DatabaseKind {
+    /// Returns the kind for the resource's type. Any type that it does not know counts as an instance of RDS.
     pub(super) fn for_resource(r: &Resource) -> &'static DatabaseKind {
         match r.resource_type.as_str() {
             "AWS::DocDB::DBCluster" => &DatabaseKind { engine: Some("docdb"), ..CLUSTER },
@@ -47,19 +48,23 @@ impl DatabaseKind {
         }
     }
 
+    /// Returns the database's name from its recorded name or ARN.
     pub(super) fn id<'r>(&self, r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
         let id = name_of(r, if self.cluster { "cluster:" } else { "db:" }, cx)?;
         if id.contains(':') { Err(ProviderError::malformed_id("an identifier or its ARN")) } else { Ok(id) }
     }
 
+    /// Says whether a database with this engine can be of this family. That is always so for RDS, and for an unknown engine.
     fn has_engine(&self, engine: Option<&str>) -> bool {
         self.engine.is_none_or(|ours| engine.is_none_or(|theirs| theirs == ours))
     }
 
+    /// Returns the filter for the family's engine, or `None` for RDS, which has many.
     fn filters(&self) -> Option<Vec<Filter>> {
         self.engine.map(|engine| vec![Filter::builder().name("engine").values(engine).build()])
     }
 
+    /// Reads the database of this kind with the name `id`, or returns `None` if there is none.
     pub(super) async fn find(&self, id: &str, cx: &Cx<'_>) -> Result<Option<Database>> {
         let gone = cx.known.gone;
         if self.cluster {
@@ -118,6 +123,7 @@ impl DatabaseKind {
     }
 }
 
+/// Converts AWS's description of a cluster. Its dependents are its instances.
 fn cluster(c: &DbCluster) -> Database {
     let members = c.db_cluster_members().iter().filter_map(|m| m.db_instance_identifier());
     Database {
@@ -134,6 +140,7 @@ fn cluster(c: &DbCluster) -> Database {
     }
 }
 
+/// Converts AWS's description of an instance. Its dependents are its read replicas.
 fn instance(i: &DbInstance) -> Database {
     let named = |id: Option<&str>| id.is_some_and(|id| !id.is_empty());
     let replicas = i.read_replica_db_instance_identifiers().iter().chain(i.read_replica_db_cluster_identifiers());

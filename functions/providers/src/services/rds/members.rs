@@ -13,6 +13,8 @@ const SCALED_BY: &str = "application-autoscaling:resourceId";
 /// The attribute in which cdkd records the unique ID of an express cluster's writer (`providers/rds/express-writer.ts`).
 const EXPRESS_WRITER: &str = "cdkd:ExpressWriterResourceId";
 
+/// Returns the cluster's instances as blockers, and the snapshot quota if that has no room.
+/// Ebb removes the readers from auto scaling and the writer of an express cluster without an option.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut found = quota::blockers(r, cx).await?;
     let cluster = DatabaseKind::for_resource(r).id(r, cx)?;
@@ -53,6 +55,7 @@ fn is_express_writer(instance: &DbInstance, cluster: &str, r: &Resource) -> bool
     }
 }
 
+/// Says whether the instance is a member that blocks the delete of this cluster.
 /// AWS deletes the instances of a Multi-AZ cluster with it (API reference, DeleteDBCluster). Their engine is not Aurora.
 fn holds(instance: &DbInstance, cluster: &str, r: &Resource) -> bool {
     let engine = match r.resource_type.as_str() {
@@ -64,6 +67,7 @@ fn holds(instance: &DbInstance, cluster: &str, r: &Resource) -> bool {
         && instance.engine().is_some_and(|its_engine| its_engine.starts_with(engine))
 }
 
+/// Deletes an instance of the cluster, without a final snapshot.
 /// AWS refuses an instance that it is still creating, and the next call tries again.
 async fn remove(id: String, is_documentdb: bool, cx: &Cx<'_>) -> Result<()> {
     let delete = cx.aws.rds().delete_db_instance().db_instance_identifier(id);

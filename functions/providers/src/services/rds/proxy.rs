@@ -6,6 +6,7 @@ use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 
+/// Deletes a proxy, and polls until it is gone.
 pub(crate) async fn proxy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(found_proxy) = find(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     if found_proxy.status() != Some(&DbProxyStatus::Deleting) {
@@ -30,6 +31,7 @@ async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>> {
     Ok(all.into_iter().find(|p| p.db_proxy_arn() == Some(id)))
 }
 
+/// Deletes an endpoint of a proxy, and polls until it is gone. Refuses the proxy's default endpoint.
 pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
     let call = cx.aws.rds().describe_db_proxy_endpoints().db_proxy_endpoint_name(id);
@@ -80,11 +82,12 @@ pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::gone(!found))
 }
 
-/// `None` if there are no targets: AWS treats an empty list as a parameter.
+/// Returns the targets as a parameter, or `None` if there are none: AWS treats an empty list as a parameter.
 fn list(targets: &[String]) -> Option<Vec<String>> {
     (!targets.is_empty()).then(|| targets.to_vec())
 }
 
+/// Returns the identifiers in a recorded list, or none without the list. A masked or unusable one skips the resource.
 fn targets(r: &Resource, property: &str) -> Result<Vec<String>> {
     let recorded = match r.properties.get(property) {
         None | Some(Value::Null) => return Ok(Vec::new()),

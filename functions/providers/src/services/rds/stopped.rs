@@ -10,7 +10,8 @@ use crate::prelude::*;
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const WRONG_STATE: &[&str] = &["InvalidDBClusterStateFault", "InvalidDBInstanceState"];
 
-/// What to do after AWS has `refused` a change of the database. `None` if the reason is not a stopped cluster.
+/// Starts a stopped cluster after AWS has `refused` a change of the database, and returns the progress until it runs.
+/// `None` if the reason is not a stopped cluster. Fails if this run does not delete the cluster.
 pub(super) async fn start(refused: &CallError, database: &Database, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let kind = DatabaseKind::for_resource(r);
     if !refused.is(WRONG_STATE) || !(database.stopped || matches(refused, "~stopped state")) {

@@ -7,6 +7,7 @@ use crate::blockers::holders::{departs, holder, or_unlisted};
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
+/// Deletes a subnet group. If it is in use, the error names its databases.
 pub(crate) async fn subnet_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = cx.aws.rds().delete_db_subnet_group().db_subnet_group_name(&r.physical_id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
@@ -21,6 +22,7 @@ pub(crate) async fn databases<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
     Ok(found)
 }
 
+/// Returns a blocker for each cluster in the subnet group.
 async fn clusters_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.rds().describe_db_clusters().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
@@ -34,6 +36,7 @@ async fn clusters_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     Ok(found)
 }
 
+/// Returns a blocker for each instance in the subnet group.
 async fn instances_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let read = async { Ok(cx.aws.rds().describe_db_instances().into_paginator().items().send().try_collect().await?) };
     let mut found = Vec::new();
@@ -49,7 +52,8 @@ async fn instances_in<'a>(group: &str, cx: &Cx<'_>) -> Blockers<'a> {
     Ok(found)
 }
 
-/// The check of a cluster that the run deletes answers for all its instances.
+/// Returns the class of a database in the group: `Own` if it or its cluster is deleted too, `Uncertain` if AWS is deleting it,
+/// and else `Lasting`. The check of a cluster that the run deletes answers for all its instances.
 async fn class(cluster: Option<&str>, instance: Option<&str>, status: Option<&str>, cx: &Cx<'_>) -> Result<Class> {
     for family in ["DocDB", "Neptune", "RDS"] {
         for (kind, id) in [("DBCluster", cluster), ("DBInstance", instance)] {

@@ -8,6 +8,8 @@ use super::{bare, batches, delete_sets, name, zone_id};
 use crate::prelude::*;
 use crate::{blockers, unrecorded};
 
+/// Deletes a hosted zone, after its remaining records, its accelerated recovery and its query logs.
+/// It refuses a zone that a service manages, that is signed, or that has records which Ebb may not delete.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = zone_id(r)?;
     let zone = get(id, cx).await?;
@@ -37,7 +39,7 @@ async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
     found.ok_or_else(|| ProviderError::invalid_response("Route 53 answered without a hosted zone"))
 }
 
-/// Ebb does not delete a zone that another service created.
+/// Returns a blocker if another service created the zone, because Ebb does not delete such a zone.
 fn managed<'a>(zone: &HostedZone) -> Option<FoundBlocker<'a>> {
     let by = zone.linked_service()?.service_principal().unwrap_or("another service");
     let message = format!("the hosted zone is managed by {by}: delete it there (Cloud Map deletes a zone with its namespace)");
@@ -50,6 +52,7 @@ async fn foreign(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<Vec<Resourc
     Ok(page.resource_record_sets.into_iter().filter(|set| !is_apex(set, zone)).collect())
 }
 
+/// Says whether this is the zone's own NS or SOA record.
 fn is_apex(set: &ResourceRecordSet, zone: &HostedZone) -> bool {
     matches!(set.r#type, RrType::Ns | RrType::Soa) && name::same(&set.name, &zone.name)
 }
@@ -61,6 +64,7 @@ async fn among<'a>(id: &str, zone: &HostedZone, sets: &[ResourceRecordSet], cx: 
     Ok(Vec::from_iter(strangers.blocker("records")))
 }
 
+/// Begins the search for records that are not the stack's, or returns `None` if none can refuse the zone now.
 /// cdkd's ID of a record is `zone|name|type`. Cloud Control has other fields, so such an ID names nothing.
 async fn search(id: &str, cx: &Cx<'_>) -> Result<Option<Strangers>> {
     let key_of = |recorded: &str| match recorded.split('|').collect::<Vec<_>>()[..] {
@@ -70,10 +74,12 @@ async fn search(id: &str, cx: &Cx<'_>) -> Result<Option<Strangers>> {
     Strangers::search(cx, key_of).await
 }
 
+/// Returns the key by which a recorded and a listed record are matched: the type, and the name in Route 53's form.
 fn key(name: &str, kind: &str) -> String {
     format!("{kind} {}", name::written(name))
 }
 
+/// Adds the records to `strangers`, apart from the zone's own NS and SOA records and those that validate a certificate.
 fn add(strangers: &mut Strangers, zone: &HostedZone, sets: &[ResourceRecordSet]) {
     for set in sets.iter().filter(|set| !is_apex(set, zone) && !validates(set)) {
         let kind = set.r#type.as_str();
@@ -95,7 +101,7 @@ async fn settings<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> 
     Ok(found)
 }
 
-/// A private zone cannot be signed.
+/// Returns a blocker if DNSSEC signing is on, unless the run first deletes that setting. A private zone cannot be signed.
 async fn signing<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
     if zone.config().is_some_and(|config| config.private_zone) {
         return Ok(Vec::new());
@@ -110,12 +116,13 @@ async fn signing<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
     Ok(vec![unrecorded::fixed("DNSSEC signing", cx).await?.explained(message)])
 }
 
+/// Returns the status of the zone's accelerated recovery, or `None` if AWS reports none.
 fn recovery(zone: &HostedZone) -> Option<&AcceleratedRecoveryStatus> {
     zone.features()?.accelerated_recovery_status()
 }
 
-/// Accelerated recovery must be off, and switching it takes minutes. Until then this is an error that passes. Its time limit
-/// counts from the first error.
+/// Switches accelerated recovery off, which the delete needs and which takes minutes.
+/// Until it is off, this returns an error that passes. Its time limit counts from the first error.
 async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()> {
     use AcceleratedRecoveryStatus as S;
     match recovery(zone) {
@@ -135,7 +142,8 @@ async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()
     }))
 }
 
-/// An error of the query logs does not stop the delete, because AWS can delete a zone that still has them.
+/// Deletes the zone's query logging configurations.
+/// An error does not stop the delete, because AWS can delete a zone that still has them.
 async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<()> {
     let list = cx.aws.route53().list_query_logging_configs().hosted_zone_id(id).into_paginator().items();
     let configs = list.send().try_collect().await.best_effort("stop the query logs")?.unwrap_or_default();
@@ -146,6 +154,7 @@ async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
+/// Returns what blocks a zone: the service that manages it, or else records that are not the stack's, and its settings.
 /// The stack's own records are still in the zone, so the check may have to read every page.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let id = zone_id(r)?;

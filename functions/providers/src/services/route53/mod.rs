@@ -20,6 +20,7 @@ fn bare(zone: &str) -> &str {
     zone.strip_prefix("/hostedzone/").unwrap_or(zone)
 }
 
+/// Returns the recorded id without `/hostedzone/`, or skips the resource if that is unusable.
 pub(super) fn zone_id(r: &Resource) -> Result<&str> {
     let zone = bare(physical_id(r, "a hosted zone id")?);
     if fits_path(zone) { Ok(zone) } else { Err(ProviderError::malformed_id("a hosted zone id")) }
@@ -59,6 +60,7 @@ async fn delete_sets(zone: &str, sets: Vec<ResourceRecordSet>, cx: &Cx<'_>) -> R
     call.send().await.map(drop).map_err(|error| refused(error).into())
 }
 
+/// Converts the error of a change of records.
 /// A refused batch may have the usual error form, or `<InvalidChangeBatch><Messages>…`, in which the SDK finds no code.
 fn refused(error: SdkError<ChangeResourceRecordSetsError, HttpResponse>) -> CallError {
     let body = error.raw_response().and_then(|r| r.body().bytes()).map(|b| String::from_utf8_lossy(b).into_owned());

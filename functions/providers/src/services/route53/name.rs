@@ -21,6 +21,7 @@ fn octal(bytes: &[u8]) -> Option<u8> {
     u8::from_str_radix(digits, 8).ok()
 }
 
+/// Says whether two names are equal, apart from case, escapes and the last dot.
 pub(super) fn same(a: &str, b: &str) -> bool {
     plain(a) == plain(b)
 }

@@ -19,12 +19,15 @@ enum Zone<'r> {
     Name(&'r str),
 }
 
+/// Deletes a record set as Route 53 has it now.
+/// In a zone that stays, it refuses one that someone has changed, unless the request confirms it.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some((zone, set)) = find(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     delete_sets(&zone, vec![set], cx).await?;
     Ok(Progress::DELETED)
 }
 
+/// Fails if someone has changed the record in a zone that stays. One that is confirmed, or that Ebb cannot address, passes.
 pub(crate) async fn compare(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     if check_address(r).is_err() {
         // The delete reports that.
@@ -51,10 +54,12 @@ pub(super) async fn live(r: &Resource, cx: &Cx<'_>) -> Result<Option<(String, Re
     Ok(current_set(&zone, &record, cx).await?.map(|set| (zone, set)))
 }
 
+/// Fails if the record does not tell the zone, the name and the type of the record set.
 pub(super) fn check_address(r: &Resource) -> Result<()> {
     address(r).map(drop)
 }
 
+/// Returns the values and the alias target of a record set, in the form in which they are compared with the record.
 fn current(set: &ResourceRecordSet, r: &Resource) -> Current {
     let recorded = r.properties.get("AliasTarget").and_then(|target| target["DNSName"].as_str());
     let alias = set.alias_target().map(|target| {
@@ -70,8 +75,8 @@ fn current(set: &ResourceRecordSet, r: &Resource) -> Current {
     Current::setting([json!({ "AliasTarget": alias, "ResourceRecords": records })])
 }
 
-/// In an id `zone|name|type`, the zone is before the first `|` if the rest matches the properties, because a name may contain
-/// `|`. Otherwise the zone comes from the properties.
+/// Returns the record's zone, name, type and identifier. In an id `zone|name|type`, the zone is before the first `|` if the rest
+/// matches the properties, because a name may contain `|`. Otherwise the zone comes from the properties.
 fn address(r: &Resource) -> Result<RecordAddress<'_>> {
     let id = unmasked_id(r)?;
     let malformed = || ProviderError::unreadable_id("hostedZoneId|name|type, with Name and Type recorded");
@@ -95,7 +100,7 @@ fn address(r: &Resource) -> Result<RecordAddress<'_>> {
     }
 }
 
-/// An unusable SetIdentifier must not mean the record set without one.
+/// Returns the recorded `SetIdentifier`, if any. An unusable one is an error: it must not mean the record set without one.
 fn identifier(r: &Resource) -> Result<Option<&str>> {
     match r.properties.get("SetIdentifier") {
         None | Some(Value::Null | Value::String(_)) => Ok(r.address("SetIdentifier")?),

@@ -13,6 +13,7 @@ const AT_ONCE: usize = 20;
 const COMPARED: &str = "compared";
 const DELETED: &str = "deleted";
 
+/// Deletes the records of a group, 20 in each call. In a zone that stays, it first compares all of them with their records.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let records = records(r)?;
     let done = |key| callback_context::number(cx, key).map_or(0, |count| count as usize).min(records.len());
@@ -45,7 +46,8 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress_with(Duration::ZERO, "the group has more records", context))
 }
 
-/// For the check, which has one call: it compares as many records as it has time for.
+/// Fails if someone has changed a record of an unconfirmed group in a zone that stays.
+/// This is for the check, which has one call: it compares as many records as it has time for.
 pub(crate) async fn compare(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     // The delete reports a group that it cannot address.
     for record in records(r).unwrap_or_default().iter().take_while(|_| cx.has_time()) {
@@ -64,6 +66,7 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(false)
 }
 
+/// Returns each record of the group as a resource of its own, or fails if Ebb cannot address one of them.
 fn records(r: &Resource) -> Result<Vec<Resource>> {
     let members = members(&r.logical_id, unmasked_id(r)?, &r.properties).ok_or_else(|| ProviderError::missing("RecordSets"))?;
     let blank = Resource { resource_type: RECORD_SET.to_owned(), properties: Map::new(), ..r.clone() };

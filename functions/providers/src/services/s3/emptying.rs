@@ -45,8 +45,9 @@ struct Emptying {
 
 const ALLOWED: &str = "aws-cdk:auto-delete-objects";
 
-/// Whether the request or the tag allows it. The state must record the tag, and the bucket must still have it: someone may have
-/// removed it to protect the objects. A masked value does not allow it.
+/// Says whether `deleteData` or the tag allows Ebb to empty the bucket. The state must record the tag, and the bucket must still
+/// have it, unless it is a directory bucket: someone may have removed it to protect the objects. A masked value does not allow
+/// it.
 async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     if cx.run.options.delete_data || !is_true(r.tag(ALLOWED)) || bucket.directory {
         return Ok(cx.run.options.delete_data || is_true(r.tag(ALLOWED)));
@@ -98,7 +99,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// Whether S3 deleted the bucket; `false` if it is not empty.
+/// Sends `DeleteBucket`, and says whether S3 deleted the bucket; `false` if it is not empty.
 async fn deleted(bucket: Bucket<'_>, cx: &Cx<'_>) -> Result<bool> {
     let delete = cx.aws.s3().delete_bucket().bucket(bucket.name).set_expected_bucket_owner(bucket.owner(cx));
     Ok(delete.send().await.ignore(&["BucketNotEmpty"])?.is_some())
@@ -171,7 +172,7 @@ async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx
     Ok(failures)
 }
 
-/// XML 1.0 does not allow most control characters, and S3 would refuse the whole page.
+/// Says whether XML can carry this key. XML 1.0 does not allow most control characters, and S3 would refuse the whole page.
 fn fits_xml(key: &str) -> bool {
     key.chars().all(|c| c >= ' ' && c != '\u{fffe}' && c != '\u{ffff}' || matches!(c, '\t' | '\n' | '\r'))
 }
@@ -186,6 +187,7 @@ fn deciding_error(failures: &[CallError], known: &Type) -> Option<DeleteError> {
     failures.iter().map(classified).min_by_key(passes)
 }
 
+/// Returns the result of a call in which some objects could not be deleted.
 /// If an object cannot be deleted now, the next call lists it again. If it can never be deleted, the delete ends.
 fn after_errors(error: DeleteError, emptied: usize, state: Emptying) -> DeleteResult {
     match error.kind {
@@ -201,11 +203,13 @@ fn after_errors(error: DeleteError, emptied: usize, state: Emptying) -> DeleteRe
     }
 }
 
+/// Returns the progress that stores how far the emptying is.
 fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) -> DeleteResult {
     Ok(Progress::in_progress_with(callback_delay, note, json!(state)))
 }
 
-/// What blocks the bucket under the same conditions as in the delete.
+/// Returns what blocks the bucket under the same conditions as in the delete: objects that Ebb may not delete, and locked
+/// versions.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let bucket = Bucket::from_resource(r);
     match may_empty(bucket, r, cx).await {

@@ -24,6 +24,8 @@ pub(super) async fn blockers<'a>(bucket: &str, r: &Resource, cx: &Cx<'_>) -> Blo
     })
 }
 
+/// Returns a blocker for the longest lock among the ten newest versions of the first page.
+/// If those have none and there are more versions, the blocker is uncertain.
 async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let page = cx.aws.s3().list_object_versions().bucket(bucket).expected_bucket_owner(&cx.run.account).send().await?;
     let mut versions = Vec::from_iter(page.versions());
@@ -51,6 +53,7 @@ enum Lock {
     LegalHold,
 }
 
+/// Reads a version's legal hold, or else the end of its retention. Returns `None` if it is not locked now.
 async fn lock(bucket: &str, version: &ObjectVersion, cx: &Cx<'_>) -> Result<Option<Lock>> {
     let (s3, key, id) = (cx.aws.s3(), version.key().unwrap_or_default(), version.version_id().unwrap_or("null"));
     let hold = s3.get_object_legal_hold().bucket(bucket).key(key).version_id(id).send().await.ignore(UNLOCKED)?;

@@ -7,6 +7,7 @@ use crate::unrecorded;
 
 const TABLE: &str = "AWS::S3Tables::Table";
 
+/// Returns the namespace's tables as blockers that Ebb can remove. One that AWS manages counts as someone else's.
 pub(crate) async fn tables<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let [bucket, namespace] = super::parts(r, "tableBucketARN|namespace", cx)?;
     let list = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).namespace(namespace);

@@ -14,6 +14,7 @@ const DEREGISTERS: u32 = 15 * MINUTE;
 const SERVICE_CONNECT: &str = "Managed by ";
 const ECS_SERVICE: &str = "AWS::ECS::Service";
 
+/// Returns the service's registered instances as blockers. They get time to deregister, and with `deleteData` Ebb can do that.
 pub(crate) async fn instances<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let service = name_of(r, "service/", cx)?;
     let mut found = Vec::new();
@@ -33,6 +34,7 @@ pub(crate) async fn instances<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
     Ok(found)
 }
 
+/// Returns the services in the namespace as blockers.
 pub(crate) async fn services<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let namespace = name_of(r, "namespace/", cx)?;
     let filter = ServiceFilter::builder().name(ServiceFilterName::NamespaceId).condition(FilterCondition::Eq).values(namespace);
@@ -45,6 +47,8 @@ pub(crate) async fn services<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found)
 }
 
+/// Returns the blocker for a service in the namespace, or `None` if it no longer exists.
+/// Ebb never removes one that another account has created or that ECS uses.
 async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Option<FoundBlocker<'a>>> {
     const SERVICE: &str = "AWS::ServiceDiscovery::Service";
     let Some(id) = service.id() else { return Ok(None) };
@@ -74,6 +78,7 @@ async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Op
     Ok(Some(blocker.removed_by(remove(id.to_owned(), instances, cx))))
 }
 
+/// Turns `ServiceNotFound` into `None`, and passes any other error on.
 fn unless_missing<T>(error: ProviderError) -> Result<Option<T>> {
     if error.aws_code() == Some("ServiceNotFound") { Ok(None) } else { Err(error) }
 }
@@ -88,14 +93,15 @@ async fn instances_of(service: &str, cx: &Cx<'_>) -> Result<Vec<InstanceSummary>
     Ok(pages.into_iter().flat_map(|page| page.instances.unwrap_or_default()).collect())
 }
 
-/// AWS refuses it while an earlier call for the instance is under way.
+/// Deregisters an instance. AWS refuses that while an earlier call for the instance is under way, which is no error here.
 async fn deregister(service: String, instance: String, cx: &Cx<'_>) -> Result<()> {
     let deregister = cx.aws.servicediscovery().deregister_instance().service_id(service).instance_id(instance);
     deregister.send().await.ignore(&["DuplicateRequest", "InstanceNotFound", "ResourceInUse", "ServiceNotFound"])?;
     Ok(())
 }
 
-/// AWS needs a moment to deregister instances, so a later call deletes a service that has some.
+/// Deletes a service without instances, or else deregisters them.
+/// AWS needs a moment for that, so a later call deletes the service.
 async fn remove(service: String, instances: Vec<InstanceSummary>, cx: &Cx<'_>) -> Result<()> {
     if instances.is_empty() {
         cx.aws.servicediscovery().delete_service().id(&service).send().await.ignore(&["ResourceInUse", "ServiceNotFound"])?;

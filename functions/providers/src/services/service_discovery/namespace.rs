@@ -7,6 +7,7 @@ use crate::prelude::*;
 
 const OPERATION: &str = "operation";
 
+/// Starts the delete of a namespace, and polls its operation. If it is in use, Ebb deals with its services.
 pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = name_of(r, "namespace/", cx)?;
     if let Some(operation) = callback_context::text(cx, OPERATION)
@@ -38,8 +39,8 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// A namespace that is created again under its name has the same ID. The role of an older version may not ask, and then proves
-/// nothing.
+/// Reads when the namespace was created. A namespace that is created again under its name has the same ID. The role of an older
+/// version may not ask, and then proves nothing.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.servicediscovery().get_namespace().id(name_of(r, "namespace/", cx)?).send().await;
     let namespace = contents::unless_denied(found.map_err(Into::into), cx)?.and_then(|found| found.namespace);
@@ -52,12 +53,14 @@ async fn operation_of(operation: &str, cx: &Cx<'_>) -> Result<Option<Operation>>
     Ok(answer.ignore(&["OperationNotFound"])?.and_then(|answer| answer.operation))
 }
 
+/// Returns the progress that stores the operation for the next poll.
 /// With a DNS namespace, AWS also deletes a hosted zone, which takes longer.
 fn in_progress(r: &Resource, operation: &str) -> Progress {
     let seconds = if r.resource_type == "AWS::ServiceDiscovery::HttpNamespace" { 5 } else { 15 };
     Progress::in_progress_with(Duration::from_secs(seconds), "the namespace is being deleted", json!({ OPERATION: operation }))
 }
 
+/// Returns the final error of a failed operation, with its code and message.
 fn failed(operation: Operation) -> ProviderError {
     let message = operation.error_message.unwrap_or_else(|| "the operation that deletes the namespace failed".into());
     ProviderError::fatal(operation.error_code.as_deref().unwrap_or("OperationFailed"), message)

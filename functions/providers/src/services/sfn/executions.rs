@@ -12,7 +12,8 @@ const LIST_AGAIN: Duration = Duration::from_secs(60);
 /// The key in the callback context for the time of the last list that left nothing to do.
 const LISTED_AT: &str = "listedAt";
 
-/// The newest executions. The delete asks again until there are none.
+/// Returns the newest running executions as blockers that Ebb can stop, and none for an express machine.
+/// The delete asks again until there are none.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     // An express execution ends within five minutes, and no call lists or stops it.
     if r.properties.get("StateMachineType").is_some_and(|kind| kind == "EXPRESS") {
@@ -30,6 +31,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found.collect())
 }
 
+/// Stops an execution, if it still exists.
 /// Without an error and a cause, AWS needs no access to the machine's KMS key (API reference, StopExecution).
 async fn stop(execution: String, cx: &Cx<'_>) -> Result<()> {
     cx.aws.sfn().stop_execution().execution_arn(execution).send().await.ignore(&["ExecutionDoesNotExist"])?;

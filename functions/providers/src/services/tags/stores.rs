@@ -9,7 +9,7 @@ use super::{arn_in, by_arn, partition, tag};
 use crate::prelude::*;
 use crate::services::{app_config, ecr, glue, route53, s3_tables};
 
-/// `None` for every other type.
+/// Reads the tags of a container of data, mostly from its own service. Returns `None` for every other type.
 pub(super) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
     let arn = |service: &str, kind: &str| name_of(r, kind, cx).map(|name| arn_in(cx, service, &format!("{kind}{name}")));
     Ok(Some(match r.resource_type.as_str() {

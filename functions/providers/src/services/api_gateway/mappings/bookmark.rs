@@ -45,6 +45,7 @@ impl Bookmark {
         unread
     }
 
+    /// Says whether the search has already found a mapping in this domain. A short digest can give a false `true`.
     pub(super) fn had_mapping(&self, domain: &Domain) -> bool {
         self.with_mappings.contains(&digest(domain, SHORT))
     }
@@ -60,6 +61,7 @@ impl Bookmark {
     }
 }
 
+/// Returns the first `characters` of the digest of the domain's key.
 fn digest(domain: &Domain, characters: usize) -> String {
     text::digest(domain.key().as_bytes()).chars().take(characters).collect()
 }

@@ -22,6 +22,7 @@ pub(super) struct Domain {
 }
 
 impl Domain {
+    /// Converts a domain that AWS has listed, or returns `None` if it has no name.
     fn from_listed(listed: DomainName) -> Option<Self> {
         let is_regional =
             listed.endpoint_configuration().is_some_and(|endpoint| endpoint.types().contains(&EndpointType::Regional));
@@ -33,6 +34,7 @@ impl Domain {
         format!("{}+{}", self.name, self.id.as_deref().unwrap_or_default())
     }
 
+    /// Returns a mapping of this domain. A missing or empty path becomes `ROOT`.
     fn mapping(&self, path: Option<String>, api: Option<String>, stage: Option<String>, address: DomainAddress) -> Mapping {
         let path = path.filter(|path| !path.is_empty()).unwrap_or_else(|| ROOT.into());
         Mapping { domain: self.name.clone(), path, api, stage, address }
@@ -70,6 +72,7 @@ impl Domains {
         Domains { v1: aws_sdk_apigateway::Client::from_conf(v1), v2: aws_sdk_apigatewayv2::Client::from_conf(v2), reads }
     }
 
+    /// Returns all custom domains of the region, from the shared reads if they have them.
     pub(super) async fn list(&self) -> Result<Arc<Vec<Domain>>> {
         let read = async {
             let listed = self.v1.get_domain_names().into_paginator().page_size(500).items().send().try_collect().await;
@@ -78,7 +81,7 @@ impl Domains {
         self.reads.in_turn("the custom domains".to_owned(), read).await
     }
 
-    /// A domain that no longer exists has no mappings.
+    /// Returns the mappings of a domain, from the shared reads if they have them. A domain that no longer exists has no mappings.
     pub(super) async fn mappings(&self, domain: &Domain) -> Result<Arc<Vec<Mapping>>> {
         let read =
             async { if domain.is_regional { self.regional_mappings(domain).await } else { self.other_mappings(domain).await } };
@@ -103,6 +106,7 @@ impl Domains {
         }
     }
 
+    /// Lists the base path mappings of an edge-optimized or private domain, or none if the domain does not exist.
     async fn other_mappings(&self, domain: &Domain) -> Result<Vec<Mapping>> {
         let list = self.v1.get_base_path_mappings().domain_name(&domain.name).set_domain_name_id(domain.id.clone());
         let items = list.into_paginator().page_size(500).items().send().try_collect().await.ignore(GONE)?;

@@ -47,6 +47,7 @@ struct Reading {
 }
 
 impl Reading {
+    /// Says whether the reading began less than a minute ago, and so is still valid.
     fn counts(&self, now: Millis) -> bool {
         now.abs_diff(self.began_at) < LASTS
     }
@@ -57,6 +58,7 @@ impl Hint {
         Hint { version: VERSION, claimed_at: None, domains: BTreeMap::new() }
     }
 
+    /// Reads a stored hint, or returns `None` if it is malformed or of another version.
     fn parse(body: &[u8]) -> Option<Self> {
         serde_json::from_slice(body).ok().filter(|hint: &Hint| hint.version == VERSION)
     }
@@ -66,6 +68,7 @@ impl Hint {
         self.domains.get(&domain.key()).filter(|reading| reading.counts(now)).map(|reading| &reading.apis)
     }
 
+    /// Says whether a check has begun a reading within the last 15 seconds, and has not stored it yet.
     fn is_claimed(&self, now: Millis) -> bool {
         self.claimed_at.is_some_and(|at| now.abs_diff(at) < CLAIM_LASTS)
     }
@@ -102,6 +105,8 @@ struct HintFile<'a> {
 }
 
 impl HintFile<'_> {
+    /// Returns the stored hint. If that lacks a wanted domain, this check claims and renews it, or waits for the one that has the
+    /// claim. The hint can be incomplete if there is no time left or the check may not wait.
     async fn read_or_renew(&self) -> Result<Hint, BucketError> {
         let cx = self.cx;
         loop {
@@ -148,6 +153,7 @@ impl HintFile<'_> {
         hint
     }
 
+    /// Stores the hint under the condition `when`, and returns its new ETag.
     async fn write(&self, hint: &Hint, when: When) -> Result<String, BucketError> {
         self.cx.bucket.put(&self.key, Put::json(json!(hint).to_string()), when).await
     }
