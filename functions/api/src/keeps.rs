@@ -28,11 +28,13 @@ pub struct KeepRequest {
 }
 
 impl KeepRequest {
+    /// Refuses a keep with an invalid place or stack, a time out of range, or a `who` or `why` that is empty or too long.
     pub fn check(&self) -> Result<()> {
         self.place.check_stack(&self.stack.stack, Some(&self.stack.region))?;
         KeepRequest::check_terms(self.ms, self.until, &self.who, &self.why)
     }
 
+    /// Refuses a keep of over a year, or of under an hour without `until`, and a `who` or `why` that is empty or too long.
     pub(crate) fn check_terms(ms: Millis, until: Option<Millis>, who: &str, why: &str) -> Result<()> {
         // A week in seconds would last ten minutes. With `until`, the command sends the time that is left, however short.
         let rule = format_args!("is in milliseconds, and must be at least an hour: write {HOUR} or more, or add `until`");
@@ -42,7 +44,7 @@ impl KeepRequest {
         require((1..=300).contains(&why.trim().chars().count()), "why", "must have 1 to 300 characters")
     }
 
-    /// The keep, by the clock of the app.
+    /// Returns the keep, by the clock of the app. It refuses an end that is over, or more than a year away.
     pub fn kept(&self, now: Millis) -> Result<Kept> {
         let until = self.until.unwrap_or(now + self.ms);
         require(is_ahead(until, now), "until", "must be in the future, and at most a year from now")?;
@@ -50,6 +52,7 @@ impl KeepRequest {
     }
 }
 
+/// Says whether `until` is in the future, and at most a year from `now`.
 fn is_ahead(until: Millis, now: Millis) -> bool {
     (1..=MAX_KEEP).contains(&until.saturating_sub(now))
 }

@@ -8,6 +8,7 @@ use super::query::Place;
 use crate::payload::KeeperRequest;
 
 impl KeeperRequest {
+    /// Returns the request that removes the lock of this stack, whoever holds it.
     pub fn unlock(stack: &StackRef, Place { bucket, prefix, target }: Place) -> Self {
         let StackRef { stack, region } = stack.clone();
         KeeperRequest::ForceUnlock(ForceUnlockRequest { stack, region: Some(region), bucket, prefix, target })

@@ -34,6 +34,7 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// Returns how a teardown has ended, or for a dry run how it would end.
     /// `execution` tells whether a sweep has started the teardown.
     pub fn from_teardown(output: &RunOutput, request: &Request, execution: &str) -> Outcome {
         let Some(plan) = &output.plan else {
@@ -57,6 +58,7 @@ impl Outcome {
         }
     }
 
+    /// Returns the outcome that a result and the cause of its refusal stand for.
     /// A guardrail refuses a person who names a stack. A sweep only meets it, and is meant to leave that stack.
     pub fn from_result(result: RunResult, refusal: Option<Refusal>, is_in_sweep: bool) -> Outcome {
         match (result, result.outcome()) {
@@ -80,6 +82,7 @@ impl Outcome {
         }
     }
 
+    /// Returns how a whole sweep has ended, or for a dry run how it would end.
     pub fn from_sweep(output: &SweepOutput, request: &Value) -> Outcome {
         let counts = &output.counts;
         // Another sweep may have come first.
@@ -98,6 +101,7 @@ impl Outcome {
         }
     }
 
+    /// Returns how one stack of a sweep has ended, or would end. `request` is that of the sweep.
     pub fn from_stack(stack: &StackReport, request: &Value) -> Outcome {
         match (stack.result, stack.plan.outlook) {
             _ if stack.stays_with.is_some() => Outcome::StaysOnPurpose,
@@ -138,6 +142,7 @@ impl Outcome {
         if is_plan { plan_words } else { run_words }
     }
 
+    /// Returns how serious the outcome is, which decides its colour on a screen.
     pub fn tone(self) -> Tone {
         match self {
             Outcome::Deleted | Outcome::LeftoversDeleted | Outcome::NothingToDelete => Tone::Good,
@@ -156,6 +161,7 @@ impl Outcome {
     }
 }
 
+/// Says whether a sweep has started the execution with this ARN, by its name.
 pub fn is_in_sweep(execution: &str) -> bool {
     ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some())
 }

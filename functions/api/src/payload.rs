@@ -92,6 +92,7 @@ pub enum CheckNext {
 }
 
 impl CheckAnswer {
+    /// Returns the answer that lets the run go on: to its lock, or to its plan if it is a dry run. It warms up so many `workers`.
     pub fn go(run: Run, workers: usize) -> Self {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
         let (workers, fail) = ((0..workers).collect(), FailState::default());
@@ -112,6 +113,7 @@ impl CheckAnswer {
         CheckAnswer::succeed_with(serde_json::json!(output))
     }
 
+    /// Returns the answer that ends the execution with success and this JSON output, without a lock.
     pub fn succeed_with(output: Value) -> Self {
         let (output, fail) = (Some(output), FailState::default());
         CheckAnswer {
@@ -256,6 +258,7 @@ pub enum AcquireAnswer {
 }
 
 impl AcquireAnswer {
+    /// Returns the answer that fails the execution with this error, without the choices that the installation forbids.
     pub fn refuse(run_error: &RunError, run: &Run) -> Self {
         AcquireAnswer::Refuse(run.fail(run_error))
     }

@@ -57,11 +57,13 @@ impl OtherProtocol {
         )
     }
 
+    /// Returns the other side's version, or words for an old one if it has named none.
     fn version(&self) -> &str {
         self.version.as_deref().unwrap_or(WITHOUT_NUMBER)
     }
 }
 
+/// Returns the message that the command and the installation have different protocols, with what to update.
 fn mismatch(command: &str, installation: &str, is_command_newer: bool) -> String {
     let fix = if is_command_newer {
         format!("Update the installation with `infra/deploy` of {command}, or use the command of its version")

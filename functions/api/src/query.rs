@@ -108,22 +108,23 @@ impl Place {
         Request { bucket, prefix, target, ..Request::default() }
     }
 
-    /// The same with a stack, and with its region unless that is empty.
+    /// Returns a request with this place and a stack, and with its region unless that is empty.
     pub fn request_for(&self, stack: &str, region: &str) -> Request {
         Request { stack: stack.to_owned(), region: (!region.is_empty()).then(|| region.to_owned()), ..self.request() }
     }
 
-    /// `home` is the account of the installation.
+    /// Returns the account of the place's role, or else `home`, which is the account of the installation.
     pub fn account<'a>(&'a self, home: &'a str) -> &'a str {
         self.target.as_ref().map_or(home, |target| ebb_model::account_of_role(&target.role_arn))
     }
 
+    /// Refuses a place whose bucket, prefix or role has an invalid form.
     pub fn check(&self) -> Result<()> {
         check_location("", self.bucket.as_deref(), self.prefix.as_deref())?;
         self.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))
     }
 
-    /// Also checks the name and the region of a stack in it.
+    /// Checks the form of the place, and of the name and the region of a stack in it.
     pub fn check_stack(&self, stack: &str, region: Option<&str>) -> Result<()> {
         check_stack(stack, region, self.bucket.as_deref(), self.prefix.as_deref(), self.target.as_ref())
     }

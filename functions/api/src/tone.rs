@@ -9,6 +9,7 @@ pub enum Tone {
 }
 
 impl Tone {
+    /// Returns the name of the tone's CSS class.
     pub fn class(self) -> &'static str {
         match self {
             Tone::Good => "good",

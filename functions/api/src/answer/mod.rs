@@ -50,11 +50,13 @@ pub enum Unreadable {
 }
 
 impl Answer {
+    /// Returns the answer for a teardown that has passed its check. It says where the run record will be.
     pub fn accepted(run: &Run) -> Answer {
         let run_record = Some(run.key().run_record(&run.run_id));
         Answer { run_record, ..Answer::for_execution(&run.execution) }
     }
 
+    /// Returns the answer for an execution that has ended: the output of its teardown, or what Ebb has done about its objection.
     pub fn ended(finished: &Finished) -> Answer {
         let objection = ObjectionAnswer::from_finished(finished);
         Answer {
@@ -69,6 +71,7 @@ impl Answer {
         Answer { form_version: Some(VERSION), version: FIRST_VERSION, execution, run_record: None, output: None, objection: None }
     }
 
+    /// Reads an answer. The error says whether it is of a newer version, or is no answer at all.
     pub fn parse(body: &[u8]) -> Result<Answer, Unreadable> {
         match json::member(body, "version") {
             Some(FIRST_VERSION..=VERSION) => serde_json::from_slice(body).map_err(|_| Unreadable::Malformed),
@@ -84,6 +87,7 @@ pub fn new_id(unique: &str, now: Millis) -> String {
     run_id(unique, now)
 }
 
+/// Returns the key of the answer with this ID in the sender's state bucket.
 pub fn key(id: &str) -> String {
     format!("{FOLDER}{id}.json")
 }

@@ -26,7 +26,7 @@ pub struct Finished {
 }
 
 impl Finished {
-    /// `None` if Step Functions does not know the end yet.
+    /// Returns the end of an execution, or `None` if Step Functions does not know the end yet.
     pub fn from_execution(execution_arn: &str, execution: Execution) -> Option<Self> {
         let Execution { input, started_at, end, .. } = execution;
         let ebb_model::End { status, output, error, cause } = end?;
@@ -64,6 +64,7 @@ pub fn teardown_output(finished: &Finished) -> RunOutput {
     output(finished).unwrap_or_else(|| without_output(finished, &serde_json::from_str(&finished.input).unwrap_or_default()))
 }
 
+/// Makes up the output of a teardown that has none: `Interrupted` if it was stopped or timed out, and otherwise `Error`.
 /// A stopped execution has no output, so its run id is derived the same way as in Check.
 fn without_output(finished: &Finished, input: &Value) -> RunOutput {
     let how = match interrupted(finished) {

@@ -74,6 +74,7 @@ pub(super) fn settle(runs: &mut [HistoryRun]) {
     }
 }
 
+/// Marks a failed teardown as mended or tried again, if one of the `later` teardowns of its stack has overtaken it.
 fn settle_teardown(run: &mut HistoryRun, later: &[HistoryRun]) {
     let Some(stack) = &run.stack else { return };
     let again = teardowns_of(stack, run.only_leftovers, later);
@@ -85,6 +86,7 @@ fn settle_teardown(run: &mut HistoryRun, later: &[HistoryRun]) {
     }
 }
 
+/// Updates what has become of each stack that a failed sweep has left, and then whether the sweep still needs attention.
 fn settle_sweep(run: &mut HistoryRun, later: &[HistoryRun], earlier: &[HistoryRun]) {
     for left in &mut run.stacks {
         let own = earlier.iter().chain(later).find(|teardown| Some(&teardown.run_id) == left.run_id.as_ref());
@@ -102,6 +104,7 @@ fn settle_sweep(run: &mut HistoryRun, later: &[HistoryRun], earlier: &[HistoryRu
     });
 }
 
+/// Says whether `later` is a real run of the same sweep that has come to its end, or has ended with the same result.
 /// Only a sweep that has come to its end has looked at every stack again.
 fn has_swept_again(later: &HistoryRun, run: &HistoryRun) -> bool {
     let has_looked = later.result.is_some_and(|result| result.succeeds() || result == RunResult::Partial);
@@ -115,6 +118,7 @@ impl HistoryRun {
         runs.filter(|run| run.ended_at >= Some(since) && run.has_met_other_lock()).max_by_key(|run| run.ended_at)
     }
 
+    /// Says whether its request names other stacks that are locked, and the advice after its result has to heed their locks.
     fn has_met_other_lock(&self) -> bool {
         self.output.as_deref().is_some_and(|output| OtherStacks::named_in(&self.teardown_request()).has_met_lock(output))
     }
@@ -128,11 +132,13 @@ fn teardowns_of<'a>(stack: &StackAt, only_leftovers: bool, runs: &'a [HistoryRun
     runs.iter().filter(is_of).collect()
 }
 
+/// Returns `Mended` with the earliest of the `later` runs that has succeeded, or `None` if none has. They have the latest first.
 fn mended(later: &[&HistoryRun]) -> Option<Attention> {
     let first = later.iter().rev().find(|run| run.result.is_some_and(RunResult::succeeds))?;
     Some(Attention::Mended { run_id: first.run_id.clone() })
 }
 
+/// Says whether `later` has met a lock and was chosen for the stack's age, while `run` was not chosen for it.
 /// The next deployment settles a sweep by age that has met a lock, but not a teardown by name.
 fn asks_for_less(later: &HistoryRun, run: &HistoryRun) -> bool {
     later.result == Some(RunResult::LockHeld)
@@ -144,6 +150,7 @@ fn is_refusal(run: &HistoryRun) -> bool {
     run.result.is_some_and(RunResult::is_refusal)
 }
 
+/// Says whether both sweeps have the same name, and choose stacks or leftovers in the same way and the same places.
 /// Sweeps that choose different stacks can have one name. A plan binds one start only.
 fn is_same_sweep(one: &HistoryRun, other: &HistoryRun) -> bool {
     let choice = |run: &HistoryRun| {

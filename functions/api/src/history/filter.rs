@@ -31,6 +31,7 @@ pub struct HistoryFilter {
 }
 
 impl HistoryFilter {
+    /// Says whether the run passes the filter. It does not look at `since` and `most`.
     pub fn shows(&self, run: &HistoryRun) -> bool {
         let is_of_run = |id: &String| {
             run.run_id == *id || matches!(&run.started_by, Some(StartedBy::Sweep { sweep_id, .. }) if sweep_id == id)
@@ -67,10 +68,13 @@ impl HistoryFilter {
         run
     }
 
+    /// Says whether the filter has a name other than that of the sweep, so that it can only mean one of its stacks.
     fn names_stack_of(&self, sweep: &HistoryRun) -> bool {
         self.name.is_some() && self.name != sweep.sweep
     }
 
+    /// Says whether the stack may be in the filter's accounts, region, bucket and prefix.
+    /// With `by_name`, the name must find it, too.
     fn means(&self, stack: &StackAt, owner: Option<&str>, by_name: bool) -> bool {
         self.name
             .as_ref()
@@ -82,6 +86,7 @@ impl HistoryFilter {
     }
 }
 
+/// Says whether the run counts as a failure, even if nothing is left to do about it.
 /// A sweep does not count it as a failure that a stack is meant to stay.
 fn has_failed(run: &HistoryRun) -> bool {
     let is_spared =

@@ -72,7 +72,7 @@ impl HistoryRun {
         Request::from_json(&self.request)
     }
 
-    /// `None` while it runs.
+    /// Returns how the run has ended, or `None` while it runs.
     pub fn outcome(&self) -> Option<Outcome> {
         let outcome =
             self.output.as_ref().map(|output| Outcome::from_teardown(output, &self.teardown_request(), &self.execution));
@@ -89,6 +89,7 @@ impl HistoryRun {
         }
     }
 
+    /// Stores what a sweep has left, from its output: the stacks that are not done or have a problem, and the stuck leftovers.
     pub fn leave_stacks(&mut self, output: &SweepOutput, finished: &Finished, default_prefix: &str) {
         let locations = locations(&finished.input, &finished.execution, default_prefix);
         let home = ExecutionArn::parse(&finished.execution).map_or("", |arn| arn.account);
@@ -169,16 +170,18 @@ fn place_of(location: &Location) -> Place {
     Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() }
 }
 
-/// Empty if the request is not valid.
+/// Returns the locations in the input of a sweep, or none if the request is not valid.
 fn locations(input: &str, execution: &str, default_prefix: &str) -> Vec<Location> {
     let sweep = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, 0, default_prefix));
     sweep.map(|sweep| sweep.locations).unwrap_or_default()
 }
 
+/// Returns the account of the location's role, or `home` if it has none.
 fn account_of<'a>(location: &'a Location, home: &'a str) -> &'a str {
     location.target.as_ref().map_or(home, |target| account_of_role(&target.role_arn))
 }
 
+/// Tells what has started an execution: a sweep, the command, the dashboard or another account. `None` if nothing shows it.
 /// The name counts before the input, which a person copies who starts an execution again in the console.
 fn started_by(name: &str, input: &Value, request: &Value) -> Option<StartedBy> {
     if let Some(name) = NameInSweep::parse(name) {

@@ -61,6 +61,7 @@ impl Position {
     /// Later than any end, and exact in JSON.
     pub(crate) const RUNNING: Millis = (1 << 53) - 1;
 
+    /// Returns the place of an execution in the history. One that still runs comes before all that have ended.
     pub fn new(execution: &str, ended_at: Option<Millis>) -> Position {
         Position { at: ended_at.unwrap_or(Position::RUNNING), execution: execution.to_owned() }
     }
@@ -176,6 +177,7 @@ impl StackAt {
     }
 }
 
+/// Says whether the two are equal, or at least one is unknown.
 fn agree(one: &Option<String>, other: &Option<String>) -> bool {
     one.is_none() || other.is_none() || one == other
 }
@@ -289,6 +291,7 @@ impl History {
     }
 }
 
+/// Gives each teardown of a sweep the name of that sweep, if it is among the `runs`.
 fn name_sweeps(runs: &mut [HistoryRun]) {
     let names: HashMap<String, String> = runs.iter().filter_map(|run| Some((run.run_id.clone(), run.sweep.clone()?))).collect();
     for run in runs {
@@ -312,6 +315,7 @@ impl HistoryRun {
         })
     }
 
+    /// Says whether it is a failure that still needs attention.
     pub fn is_open(&self) -> bool {
         self.attention == Some(Attention::Open)
     }
@@ -339,6 +343,7 @@ impl HistoryRun {
 /// Stands for an external ID. The request stays valid with it.
 const HIDDEN: &str = "hidden";
 
+/// Replaces the value of each `externalId`, at any depth, by a placeholder.
 fn hide_external_ids(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(hide_external_ids),

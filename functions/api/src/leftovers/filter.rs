@@ -28,12 +28,14 @@ pub struct LeftoverFilter {
 pub struct StackPattern(Option<GlobSet>);
 
 impl StackPattern {
+    /// Says whether the pattern matches the stack. Without a pattern, every stack matches.
     pub fn has(&self, stack: &str) -> bool {
         self.0.as_ref().is_none_or(|pattern| pattern.is_match(stack))
     }
 }
 
 impl LeftoverFilter {
+    /// Compiles the filter's name or pattern of stacks, and refuses one that is malformed or too long.
     pub fn stack_pattern(&self) -> Result<StackPattern> {
         // Its start becomes a part of an S3 key.
         if self.stacks.as_ref().is_some_and(|pattern| pattern.len() > MAX_STACK_NAME) {
@@ -74,6 +76,7 @@ impl LeftoverFilter {
     }
 }
 
+/// Says whether the entry is of this kind. `LogGroup` means every log group, whatever the kind of its entry is.
 fn is_of_kind(entry: &Entry, kind: Kind) -> bool {
     if kind == Kind::LogGroup { entry.resource_type == LOG_GROUP } else { entry.kind == kind }
 }

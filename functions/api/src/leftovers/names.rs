@@ -9,6 +9,7 @@ use ebb_model::{StackRef, text};
 use crate::query::Leftover;
 
 impl Leftover {
+    /// Turns the entries into leftovers with their short names, but without a forecast or a refusal.
     /// A flag looks for a name in the whole of the `lists`, so a name must not be that of a dismissed or filtered entry either.
     pub fn all<'a>(entries: Vec<(StackRef, Entry)>, lists: impl Iterator<Item = (&'a StackRef, &'a List)>) -> Vec<Leftover> {
         let mut names = BTreeMap::new();
@@ -26,7 +27,7 @@ impl Leftover {
         all
     }
 
-    /// What people read. It is safe to display.
+    /// Returns the name that people read for the leftover. It is safe to display.
     pub fn name(&self) -> String {
         match &self.short_name {
             Some(name) => text::display(name),

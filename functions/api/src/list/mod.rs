@@ -95,6 +95,7 @@ pub enum Next {
 }
 
 impl Next {
+    /// Returns when a sweep or a schedule begins the delete, or `None` if none will or Ebb cannot tell when.
     pub fn deletes_at(&self) -> Option<Millis> {
         match self {
             Next::Announced { at, .. } | Next::Scheduled { at, .. } => Some(*at),
@@ -202,6 +203,7 @@ impl HeldLock {
         !self.is_expired && self.expires_at.is_none()
     }
 
+    /// Describes the lock in an object of the bucket. One that cannot be read has only its ETag, and never expires.
     pub fn from_object(object: &Object, now: Millis) -> HeldLock {
         let etag = object.etag.clone();
         let Reading::Lock(lock) = Reading::parse(&object.body) else { return HeldLock { etag, ..HeldLock::default() } };
@@ -226,7 +228,7 @@ impl ListedStack {
         self.status.iter().any(|standing| matches!(standing, Standing::Kept { .. }))
     }
 
-    /// `None` also for a keep that cannot be read.
+    /// Returns when the stack's keep ends. `None` if it is not kept, and also for a keep that cannot be read.
     pub fn kept_until(&self) -> Option<Millis> {
         self.status.iter().find_map(|standing| match standing {
             Standing::Kept { kept, .. } => Some(kept.as_ref()?.until),
@@ -234,6 +236,7 @@ impl ListedStack {
         })
     }
 
+    /// Says whether a guardrail refuses every teardown of the stack.
     pub fn is_protected(&self) -> bool {
         self.status.iter().any(|standing| matches!(standing, Standing::Protected { .. }))
     }

@@ -14,6 +14,7 @@ pub enum StackSearch {
 }
 
 impl StackSearch {
+    /// Reads a word as a pattern if it has `*` or `?`, and otherwise as a part of a name or an owner.
     pub fn parse(word: &str) -> Result<StackSearch> {
         if !word.contains(['*', '?']) {
             return Ok(StackSearch::Text(word.to_lowercase()));
@@ -23,6 +24,7 @@ impl StackSearch {
         glob::any_case(&[word.to_owned()]).map(StackSearch::Pattern).map_err(wrong)
     }
 
+    /// Says whether the pattern matches the stack's whole name, or the text is a part of its name or its owner, in any case.
     pub fn finds(&self, stack: &str, owner: Option<&str>) -> bool {
         match self {
             StackSearch::Pattern(names) => names.is_match(stack),

@@ -65,16 +65,18 @@ impl ObjectionAnswer {
     /// In bytes of JSON, for what a `retain` has saved. One call sends the event to two buses, and takes 256 KiB.
     pub const ROOM_OF_SAVING: usize = 96 * 1024;
 
+    /// Returns the output of the execution: this answer under the field `objection`.
     pub fn output(&self) -> Value {
         json!({ FIELD: self })
     }
 
-    /// `None` for a teardown, and for an objection that Ebb has refused.
+    /// Reads the answer from an execution's output. `None` for a teardown, and for an objection that Ebb has refused.
     pub fn from_finished(finished: &Finished) -> Option<Self> {
         let output: Value = serde_json::from_str(finished.output.as_deref()?).ok()?;
         Self::deserialize(output.get(FIELD)?).ok()
     }
 
+    /// Returns the notification `Ebb Objection Answered`, which is sent as an event only.
     /// Its type differs from that of a teardown, so that no program takes the stack for deleted. No one needs a mail.
     pub fn notification(&self, execution: &str, app: &str) -> Value {
         let detail = json!({"version": DETAIL_VERSION, "app": app, "execution": execution, FIELD: self});

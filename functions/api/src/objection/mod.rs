@@ -82,6 +82,7 @@ impl ObjectionRequest {
         Ok(request)
     }
 
+    /// Refuses an objection unless it has exactly one of `keep` and `retain`, valid names and terms, and at most 40 stacks.
     pub fn check(&self) -> Result<()> {
         let Objection { keep, retain } = &self.objection;
         require(keep.is_some() != retain.is_some(), FIELD, "must have either `keep` or `retain`")?;
@@ -101,6 +102,7 @@ impl ObjectionRequest {
         Ok(())
     }
 
+    /// Returns the account of the request's role.
     pub fn account(&self) -> &str {
         account_of_role(&self.target.role_arn)
     }
@@ -109,6 +111,7 @@ impl ObjectionRequest {
         Place { bucket: self.bucket.clone(), prefix: self.prefix.clone(), target: Some(self.target.clone()) }
     }
 
+    /// Returns the lock-keeper's request that saves the data, or `None` if the objection is a keep.
     pub fn retain_request(&self) -> Option<RetainRequest> {
         let RetainWish { stack, resources } = self.objection.retain.clone()?;
         Some(RetainRequest { place: self.place(), stack, region: self.region.clone(), resources, dry_run: false })
@@ -116,6 +119,7 @@ impl ObjectionRequest {
 }
 
 impl KeepWish {
+    /// Returns the lock-keeper's request that keeps one stack on these terms.
     pub fn request(&self, stack: StackRef, place: &Place) -> KeepRequest {
         KeepRequest { place: place.clone(), stack, ms: self.ms, until: self.until, who: self.who.clone(), why: self.why.clone() }
     }

@@ -70,6 +70,7 @@ pub enum Awaited {
 }
 
 impl ResourceWait {
+    /// Returns what the resource waits for, and until when, or `None` if it does not wait.
     fn from_row(row: &ResourceRecord) -> Option<ResourceWait> {
         if row.is_being_deleted() && matches!(row.last_call, Some(LastCall::Waits { .. })) {
             return Some(ResourceWait { awaited: Awaited::EndOfUse, until: None });
@@ -103,6 +104,7 @@ fn why(row: &ResourceRecord) -> Option<&str> {
 const MAX_WHY: usize = 200;
 
 impl RunProgress {
+    /// Returns how far a run is, by its record: the status of each resource and, with a `graph`, the typical time until the end.
     /// `graph` has the resources that the states still record.
     pub fn from_record(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
         let spent = |row: &ResourceRecord| match row.started_at {

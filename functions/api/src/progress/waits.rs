@@ -18,6 +18,7 @@ pub enum Wait {
 }
 
 impl Wait {
+    /// Says for people what the teardown waits for. `when` writes a time.
     /// The words stay the same while the wait does, so that they are printed once.
     pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
         let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = self else {
@@ -54,7 +55,7 @@ impl ResourceProgress {
 }
 
 impl ResourceWait {
-    /// Completes "Ebb waits".
+    /// Says until when Ebb waits, in words that complete "Ebb waits". `when` writes a time.
     pub fn end_in_words(self, when: &dyn Fn(Millis) -> String) -> String {
         match self.until {
             Some(until) => format!("at most until {}", when(until)),

@@ -55,6 +55,7 @@ pub struct UndoAnswer {
 }
 
 impl UndoAnswer {
+    /// Returns the answer that nothing can be undone, and why.
     pub fn impossible(why: &str) -> UndoAnswer {
         UndoAnswer { problems: Saving::impossible(why).problems, ..UndoAnswer::default() }
     }

@@ -15,7 +15,7 @@ pub struct SavedInStack {
 }
 
 impl SavedInStack {
-    /// `None` without saved data.
+    /// Returns one line that names the saved data of the first ten stacks, or `None` without saved data.
     pub fn line(all: &[SavedInStack]) -> Option<String> {
         if all.is_empty() {
             return None;

@@ -57,6 +57,7 @@ pub struct Definition {
 /// Why a sweep with a notice is refused if the app has no topic.
 pub const NOTICE_WITHOUT_TOPIC: &str = "no mail can announce the stacks, because Ebb has no topic for mails, so it refuses a sweep with a notice: set ResultTopicArn to the ARN of an SNS topic, with `infra/configure` or in the CDK construct";
 
+/// Refuses a request for a schedule that has `confirmResources`, unless it is a dry run.
 /// A confirmation is meant for one teardown. A schedule would repeat it, also after someone has saved that data.
 pub fn refuse_confirmations(request: &Request) -> Result<()> {
     if request.dry_run || request.confirm_resources.is_empty() {
@@ -81,6 +82,7 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Returns the settings as people may see them: the input lacks Ebb's stamp, and its external IDs are hidden.
     pub fn from_definition(definition: &Definition) -> Settings {
         let mut input: Value = serde_json::from_str(&definition.input).unwrap_or_default();
         Stamp::remove_from(&mut input);
@@ -89,6 +91,7 @@ impl Settings {
     }
 }
 
+/// Hides the value of each field whose name begins with `external`, at any depth, except under `tags`.
 /// A misspelt field holds the same secret. Tags are the user's own words.
 fn hide_ids(value: &mut Value) {
     match value {
@@ -147,6 +150,7 @@ pub struct RunningSweep {
 }
 
 impl RunningSweep {
+    /// Says for people what the sweep still deletes. `when` writes a time.
     pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
         let name = text::display(&self.name);
         let unless = "but nothing while its schedule is disabled, removed or changed";

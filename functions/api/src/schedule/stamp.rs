@@ -18,7 +18,8 @@ pub struct Stamp {
 }
 
 impl Stamp {
-    /// The input for Scheduler.
+    /// Returns the input for Scheduler, whose `Comment` ends with the keywords in place of any old stamp.
+    /// An input that is no JSON object stays as it is.
     pub fn add_to(input: &str) -> String {
         let Ok(mut input @ Value::Object(_)) = serde_json::from_str(input) else { return input.to_owned() };
         let words = split(input[COMMENT].as_str().unwrap_or_default()).0;
@@ -26,7 +27,8 @@ impl Stamp {
         input.to_string()
     }
 
-    /// Leaves the input that the person gave.
+    /// Removes the keywords from the `Comment`, and that field if nothing else is in it.
+    /// This leaves the input that the person gave.
     pub(super) fn remove_from(input: &mut Value) {
         let Some(words) = input[COMMENT].as_str().and_then(|comment| comment.strip_suffix(KEYWORDS)) else { return };
         if !words.trim_end().is_empty() {
@@ -46,12 +48,13 @@ impl Stamp {
         without_comment(scheduled).is_some_and(|input| Some(input) == without_comment(started))
     }
 
-    /// From the input of an execution.
+    /// Reads from the input of an execution which schedule has started it, and for when. `None` if it has no stamp.
     pub fn read(input: &str) -> Option<Stamp> {
         let input: Value = serde_json::from_str(input).ok()?;
         split(input[COMMENT].as_str()?).1
     }
 
+    /// Reads the schedule's ARN and the time that Scheduler has put in place of the keywords. `None` if either is something else.
     fn parse(arn: &str, time: &str) -> Option<Stamp> {
         let (_group, name) = arn.split_once(":schedule/")?.1.split_once('/')?;
         Some(Stamp { schedule: name.to_owned(), scheduled_at: end_of(time).ok()? })

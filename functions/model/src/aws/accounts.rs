@@ -33,11 +33,13 @@ pub trait Accounts: Send + Sync {
     /// (`cdkd-state-{account}`, before that `cdkd-state-{account}-{region}`).
     async fn find_bucket(&self, at: Caller<'_>, name: Option<&str>, region: Option<&str>) -> Result<StateBucket>;
 
+    /// Returns a client for the bucket `name` in `region`, which makes its calls as `at`.
     async fn open_bucket(&self, at: Caller<'_>, name: &str, region: &str) -> Result<Arc<dyn Bucket>>;
 
     /// The value of a tag of the target role itself. `None` if the role has no such tag.
     async fn role_tag(&self, target: &Target, run_id: &str, key: &str) -> Result<Option<String>>;
 
+    /// Opens the state bucket of the run, through its target role if it has one.
     async fn bucket(&self, run: &Run) -> Result<Arc<dyn Bucket>> {
         let at = Caller { target: run.target.as_ref(), run_id: &run.run_id, account: &run.account };
         self.open_bucket(at, &run.bucket, &run.bucket_region).await

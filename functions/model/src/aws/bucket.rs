@@ -60,7 +60,8 @@ pub struct Listing {
 }
 
 impl Listing {
-    /// Each key with its ETag and the time when it was written, which is 0 if that is unknown.
+    /// Returns each key with its ETag and the time when it was written, which is 0 if that is unknown.
+    /// Without ETags, it returns none.
     pub fn into_objects(self) -> impl Iterator<Item = ListedObject> {
         let times = self.written_at.into_iter().chain(std::iter::repeat(0));
         self.keys.into_iter().zip(self.etags).zip(times).map(|((key, etag), written_at)| ListedObject { key, etag, written_at })
@@ -200,6 +201,7 @@ pub trait Bucket: Send + Sync {
     /// and [`BucketErrorKind::NotFound`] with a condition.
     async fn delete(&self, key: &str, when: When) -> Result<(), BucketError>;
 
+    /// Returns one page of at most `limit` keys that start with `prefix`. `next` comes from the page before.
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError>;
 
     /// All pages of [`Bucket::list`]. A bucket around another one passes this on, because S3 has a faster way.
@@ -207,6 +209,7 @@ pub trait Bucket: Send + Sync {
         self.list_page_by_page(prefix).await
     }
 
+    /// Lists all objects under `prefix` by asking for one page after the other.
     async fn list_page_by_page(&self, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
         let mut objects = Vec::new();
         let mut next: Option<String> = None;

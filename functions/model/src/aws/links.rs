@@ -30,6 +30,7 @@ pub fn object(execution: &str, bucket_region: &str, object: &str) -> Option<Stri
     Some(format!("https://{host}/s3/object/{}?region={bucket_region}&prefix={}", encode(bucket, NAME), encode(key, KEY)))
 }
 
+/// Returns the host name of the AWS console in a region, or `None` for an unknown partition or an invalid region.
 pub fn host(partition: &str, region: &str) -> Option<String> {
     let domain = match partition {
         "aws" => "console.aws.amazon.com",

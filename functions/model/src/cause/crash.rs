@@ -27,12 +27,12 @@ pub struct Crash {
 }
 
 impl Crash {
-    /// The error's name, display-safe.
+    /// Returns the error's name, display-safe and cut to 64 bytes. For a nested execution, it is the name of the error inside.
     pub fn name(&self) -> String {
         self.nested_crash().map_or_else(|| text::cut(&text::ascii(&self.error), 64), |nested| nested.name())
     }
 
-    /// The message of the function, display-safe.
+    /// Returns the function's message, display-safe and cut to 300 bytes, or `None` if the Cause has none that Ebb may show.
     pub fn message(&self) -> Option<String> {
         if let Some(nested) = self.nested_crash() {
             return nested.message();

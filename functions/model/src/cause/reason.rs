@@ -15,15 +15,17 @@ pub struct Advice {
 }
 
 impl Advice {
+    /// Returns an advice that names no option which Ebb's administrator can forbid.
     pub(crate) const fn plain(text: &'static str) -> Self {
         Advice { text, options: &[], without_options: text }
     }
 
+    /// Returns an advice whose `text` names the `options`, and that says `without_options` if one of them is forbidden.
     pub(crate) const fn with(options: &'static [RequestOption], text: &'static str, without_options: &'static str) -> Self {
         Advice { text, options, without_options }
     }
 
-    /// The text that names no forbidden option.
+    /// Returns the full text if `may_offer` accepts the field of each option in it, and otherwise the text without options.
     pub fn allowed(self, may_offer: impl Fn(&str) -> bool) -> &'static str {
         if self.options.iter().all(|option| may_offer(option.field())) { self.text } else { self.without_options }
     }
@@ -188,6 +190,7 @@ pub enum WayOut {
 }
 
 impl WayOut {
+    /// Returns the field of the option that deletes the resource, or `None` for any other way out.
     pub fn option(self) -> Option<&'static str> {
         match self {
             WayOut::Option(option) => Some(option),
@@ -203,7 +206,7 @@ pub fn may_empty_foreign_bucket(resource_type: &str) -> bool {
 }
 
 impl Code {
-    /// [`Code::advice`] without its option.
+    /// Returns [`Code::advice`] without its option for `DataGuard` and `Protected`, and `None` for any other code.
     pub fn advice_by_hand(self) -> Option<&'static str> {
         match self {
             Code::DataGuard => Some("Copy its data elsewhere. Then empty it"),
@@ -283,6 +286,7 @@ pub enum Reason {
 }
 
 impl Reason {
+    /// Returns the reason for an error code of AWS, display-safe and cut to 64 bytes.
     pub fn aws(code: &str) -> Self {
         Reason::Aws(text::brief(code, 64))
     }
@@ -294,12 +298,13 @@ impl Reason {
         }
     }
 
-    /// `Code: message`, with one code: the message of a denial begins with that of AWS, which says the same.
+    /// Returns `Code: message`, or only the message for `Denied`: that begins with the code of AWS, which says the same.
     pub fn with_message(&self, message: &str) -> String {
         if *self == Code::Denied { message.to_owned() } else { format!("{self}: {message}") }
     }
 
-    /// The same, with and without the options that Ebb's administrator can forbid.
+    /// Returns what a person does about it, with and without the options that Ebb's administrator can forbid.
+    /// `None` if Ebb has no advice for this code.
     pub fn choice_of_advice(&self) -> Option<Advice> {
         match self {
             Reason::Ebb(code) => code.advice(),
@@ -313,6 +318,7 @@ impl Reason {
         }
     }
 
+    /// Returns Ebb's own code, or `None` for an error code of AWS.
     pub fn code(&self) -> Option<Code> {
         match self {
             Reason::Ebb(code) => Some(*code),

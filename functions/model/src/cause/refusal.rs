@@ -136,10 +136,12 @@ pub struct Choice {
 }
 
 impl Choice {
+    /// Returns a choice that sets `field` of the request to `value`. `effect` says what that does, and is made display-safe.
     pub fn new(effect: &str, field: &str, value: impl Into<Value>) -> Self {
         Choice { effect: text::display(effect), set: Map::new() }.and(field, value)
     }
 
+    /// Adds another field that the choice sets.
     #[must_use]
     pub fn and(mut self, field: &str, value: impl Into<Value>) -> Self {
         self.set.insert(field.to_owned(), value.into());
@@ -205,6 +207,7 @@ impl UsedBy {
     const ROOM: usize = 12 * 1024;
     const ROOM_OF_USED: usize = 4 * 1024;
 
+    /// Shortens `used`, `uses` and at last `stacks` to fit into the Cause of an execution, and counts what it removes in `more`.
     pub fn fit(&mut self) {
         // Screens show this list, so the others must not take its room.
         let mut used = std::mem::take(&mut self.used);
@@ -217,7 +220,7 @@ impl UsedBy {
         self.used = used;
     }
 
-    /// Adds one of the `notes`, unless it is there.
+    /// Adds one of the `notes` in its display-safe form, unless it is there, and shortens the lists to make room.
     pub fn note(&mut self, note: &str) {
         let note = text::display(note);
         if !self.notes.contains(&note) {
@@ -268,6 +271,7 @@ pub struct User {
 }
 
 impl User {
+    /// Says whether both have the same name, region and prefix.
     pub fn is_same(&self, other: &User) -> bool {
         (&self.stack, &self.region, &self.prefix) == (&other.stack, &other.region, &other.prefix)
     }

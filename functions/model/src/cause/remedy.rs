@@ -53,6 +53,7 @@ impl From<ebb_catalog::WayOut> for Remedy {
 }
 
 impl Remedy {
+    /// Returns what lets the teardown end after such an error: a retry, a change, an option, or retaining the resource.
     pub fn way_out(self) -> WayOut {
         match self {
             Remedy::Wait(_) | Remedy::Lasted => WayOut::Retry,
@@ -63,6 +64,7 @@ impl Remedy {
         }
     }
 
+    /// Returns what a person should do after such an error, in words.
     pub fn advice(self) -> Advice {
         const CHANGE: &str = "Change what the reason names, then start again. To leave it in AWS, name it in retainResources";
         Advice::plain(match self {

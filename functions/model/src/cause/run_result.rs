@@ -79,11 +79,12 @@ results! {
 }
 
 impl RunResult {
+    /// Says whether the execution ends in success with this result, which means that its exit code is 0.
     pub fn succeeds(self) -> bool {
         self.exit_code() == 0
     }
 
-    /// The same for a dry run, which succeeds, too, if it found out why a teardown would be refused.
+    /// Says whether the execution ends in success. A dry run succeeds, too, if it found out why a teardown would be refused.
     pub fn succeeds_in(self, dry_run: bool) -> bool {
         self.succeeds() || (dry_run && self.is_refusal())
     }
@@ -97,6 +98,7 @@ impl RunResult {
         RunResult::ALL.iter().copied().find(|result| result.name() == name)
     }
 
+    /// Returns the error of a run that ends with this result. The message is made display-safe.
     pub fn because(self, message: impl AsRef<str>) -> RunError {
         RunError {
             run_result: self,
@@ -171,18 +173,20 @@ impl RunError {
         self.refusal == Some(refusal)
     }
 
+    /// Adds a way out that a person can choose.
     #[must_use]
     pub fn or_choose(mut self, choice: Choice) -> Self {
         self.choices.push(choice);
         self
     }
 
+    /// Adds the short form of the cause, display-safe, for a screen that has its own title and commands.
     #[must_use]
     pub fn with_gist(self, gist: &str) -> Self {
         RunError { gist: Some(text::display(gist)), ..self }
     }
 
-    /// What [`Self::advice`] adds to the cause and the commands, unless that is all of it.
+    /// Returns what [`Self::advice`] adds to the cause and the commands, which can be nothing. `None` means all of the advice.
     pub fn rest_of_step(&self) -> Option<&'static str> {
         match self.refusal {
             Some(
@@ -219,6 +223,7 @@ impl RunError {
         self.refusal.map_or(self.run_result.next_step(), Refusal::next_step)
     }
 
+    /// Returns the error that refuses an execution which someone has redriven in Step Functions.
     pub fn redriven() -> Self {
         let message = "a teardown cannot be redriven, because nothing would renew its lock: start a new execution, which \
                        continues where this one stopped";
@@ -256,7 +261,7 @@ pub struct FailState {
 }
 
 impl FailState {
-    /// `whose` identifies the run or the sweep.
+    /// Returns the name and the Cause with which an execution fails for this error. `whose` identifies the run or the sweep.
     pub fn new(run_error: &RunError, whose: Value) -> Self {
         FailState { error: Some(run_error.run_result.name().into()), cause: Some(run_error.cause(whose)) }
     }

@@ -79,7 +79,7 @@ impl From<Caution> for WarningKind {
 pub type WarningKinds = BTreeMap<WarningKind, String>;
 
 impl WarningKind {
-    /// The most important kind has the lowest.
+    /// Returns the place of this kind in a sorted list. The most important kind has the lowest.
     pub fn rank(self) -> u8 {
         match self {
             WarningKind::OtherStack | WarningKind::LostData | WarningKind::RetainedNeedsOther => 0,

@@ -23,6 +23,7 @@ pub struct Folder {
 }
 
 impl Folder {
+    /// Returns the folder that a `BucketDeployment` fills, or `None` for another type or a record without a bucket's name.
     pub fn filled_by(row: &Row) -> Option<Folder> {
         if row.resource_type != DEPLOYMENT {
             return None;
@@ -37,20 +38,24 @@ impl Folder {
         Some(Folder { bucket: bucket.to_owned(), prefix })
     }
 
+    /// Returns the folder that the delete of a `BucketDeployment` empties.
+    /// `None` if it empties none, or the state hides the bucket.
     pub fn emptied_by(row: &Row) -> Option<Folder> {
         helpers::emptied_target(&row.resource_type, &row.properties)?;
         Folder::filled_by(row).filter(|folder| folder.bucket != HIDDEN_BUCKET)
     }
 
-    /// This folder as a state has it that hides the name of the bucket.
+    /// Returns this folder as a state would record it that hides the name of the bucket.
     pub fn in_hidden_bucket(&self) -> Folder {
         Folder { bucket: HIDDEN_BUCKET.to_owned(), prefix: self.prefix.clone() }
     }
 
+    /// Says whether the row is the S3 bucket that has this folder.
     pub fn is_in(&self, bucket: &Row) -> bool {
         bucket.resource_type == "AWS::S3::Bucket" && bucket.physical_id.as_deref() == Some(self.bucket.as_str())
     }
 
+    /// Says whether the folder has no prefix, or one that the state hides.
     pub fn may_be_whole_bucket(&self) -> bool {
         self.widest().is_empty()
     }
@@ -60,24 +65,26 @@ impl Folder {
         self.bucket == other.bucket && other.prefix.as_ref().is_none_or(|inner| inner.starts_with(self.widest()))
     }
 
-    /// For the index: this folder and each one around it.
+    /// Returns the hashes of this folder and of each one around it, for the index. A hidden prefix gives one hash of the bucket.
     pub fn filled_hashes(&self) -> Vec<Hash> {
         let Some(prefix) = &self.prefix else { return vec![self.hash_of_hidden()] };
         let folders = prefix.match_indices('/').map(|(at, _)| &prefix[..=at]);
         folders.chain([""]).map(|folder| self.hash_of(folder)).collect()
     }
 
+    /// Returns the hashes to look up in the index before this folder is emptied.
     /// One of these is among the [`Folder::filled_hashes`] of each folder that it may contain. So previews with folders side by side
     /// do not read each other's states.
     pub fn emptied_hashes(&self) -> [Hash; 2] {
         [self.hash_of(self.widest()), self.hash_of_hidden()]
     }
 
-    /// What the text of a state has if that state fills the folder.
+    /// Returns the words that the text of a state contains if that state fills the folder.
     pub fn in_text(&self) -> Identity {
         Identity::from_words(DEPLOYMENT, &[DEPLOYMENT, self.bucket.as_str(), self.widest().trim_matches('/')])
     }
 
+    /// Returns the prefix, or the empty one of the whole bucket if the state hides it.
     fn widest(&self) -> &str {
         self.prefix.as_deref().unwrap_or_default()
     }
@@ -86,6 +93,7 @@ impl Folder {
         hash([DEPLOYMENT, self.bucket.as_str(), prefix])
     }
 
+    /// Returns the hash that stands for any folder of this bucket whose prefix is hidden.
     fn hash_of_hidden(&self) -> Hash {
         hash([DEPLOYMENT, self.bucket.as_str()])
     }

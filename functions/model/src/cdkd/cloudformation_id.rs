@@ -24,8 +24,9 @@ pub fn other_id(resource_type: &str, physical_id: &str, attributes: &Map<String,
     None
 }
 
-/// Stands for a resource in a task and its result, which have no room for a hundred IDs. If the physical ID alone names no resource,
-/// as that of an inline policy, the two tools can write it in different ways. The logical ID then takes its place.
+/// Returns a hash of ten digits that stands for a resource in a task and its result, which have no room for a hundred IDs. If the
+/// physical ID alone names no resource, as that of an inline policy, the two tools can write it in different ways. The logical ID
+/// then takes its place.
 pub fn fingerprint(resource_type: &str, logical_id: &str, physical_id: &str) -> String {
     let id = if is_whole_address(resource_type) { physical_id } else { logical_id };
     let usual_type = ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type);

@@ -41,12 +41,14 @@ pub struct Deployment {
 }
 
 impl Deployment {
+    /// Returns the date, the lifetime and the hash that the deployment had in this tag, as far as they are stored.
     pub fn values_of(&self, tag: &str) -> TagValues {
         let [date, lifetime, hash] = [&self.due, &self.lifetimes, &self.hashes].map(|tags| tags.get(tag).copied());
         TagValues { date, lifetime, hash, ..TagValues::default() }
     }
 
-    /// `None` for a state that no teardown has trimmed. Without a `lastModified`, the date that S3 gave cdkd's write counts.
+    /// Reads the deployment from the S3 metadata of a state, or returns `None` for a state that no teardown has trimmed.
+    /// Without a `lastModified`, the date that S3 gave cdkd's write counts.
     pub fn from_metadata(metadata: &BTreeMap<String, String>) -> Option<Deployment> {
         let at = [LAST_MODIFIED, DEPLOYED_AT].into_iter().find_map(|name| metadata.get(name)?.parse().ok())?;
         let entry = |entry: &str| {
@@ -57,7 +59,8 @@ impl Deployment {
         Some(Deployment { at, due: tags(DUE), lifetimes: tags(LIFETIMES), hashes: tags(HASHES) })
     }
 
-    /// Leaves out the tags that do not fit. For these, only the resources that are left count.
+    /// Returns the S3 metadata that stores this deployment, without the tags that do not fit.
+    /// For these, only the resources that are left count.
     pub fn metadata(&self) -> BTreeMap<String, String> {
         let mut metadata = BTreeMap::from([(LAST_MODIFIED.to_owned(), self.at.to_string())]);
         let mut room = MAX_TAGS;

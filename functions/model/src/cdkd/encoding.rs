@@ -10,7 +10,7 @@ pub enum Encoding {
 }
 
 impl Encoding {
-    /// By the byte order mark, or else by the zero byte of the first character: JSON begins with one of ASCII.
+    /// Tells the encoding by the byte order mark, or else by the zero byte of the first character: JSON begins with one of ASCII.
     pub fn detect(start: &[u8]) -> Encoding {
         match start {
             [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => Encoding::Utf16Le,

@@ -16,12 +16,12 @@ fn ignores_case(resource_type: &str) -> bool {
     TYPES.contains(&resource_type) || resource_type.split("::").nth(1).is_some_and(|service| SERVICES.contains(&service))
 }
 
-/// An ID as AWS compares it for this type.
+/// Returns an ID as AWS compares it: in lower case if the type ignores case, and otherwise as it is.
 pub fn folded(resource_type: &str, id: &str) -> String {
     searched(resource_type, id).into_owned()
 }
 
-/// The text in which to search for a [`folded`] ID.
+/// Returns the text in which to search for a [`folded`] ID: in lower case if the type ignores case.
 pub fn searched<'a>(resource_type: &str, text: &'a str) -> Cow<'a, str> {
     if ignores_case(resource_type) { Cow::Owned(text.to_ascii_lowercase()) } else { Cow::Borrowed(text) }
 }

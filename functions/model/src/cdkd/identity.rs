@@ -96,6 +96,8 @@ pub fn unique_id(row: &Row) -> Option<&str> {
     unique_id_among(&row.resource_type, &row.attributes)
 }
 
+/// Returns the value of the attribute with the ID that AWS never uses again.
+/// `None` if the type has none, or it is missing or masked.
 fn unique_id_among<'a>(resource_type: &str, attributes: &'a serde_json::Map<String, Value>) -> Option<&'a str> {
     attributes.get(ebb_catalog::unique_ids::attribute(resource_type)?)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))
 }
@@ -131,7 +133,8 @@ pub fn emptied_bucket(row: &Row) -> Option<Identity> {
 }
 
 impl Identity {
-    /// One that [`identities`] returns for no record. Empty words do not count.
+    /// Makes an identity of words, without a region.
+    /// It is one that [`identities`] returns for no record. Empty words do not count.
     pub(super) fn from_words(resource_type: &str, words: &[&str]) -> Identity {
         let names = words.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect();
         Identity { resource_type: resource_type.to_owned(), region: String::new(), names }
@@ -178,6 +181,7 @@ fn contains_name(text: &str, name: &str) -> bool {
     !name.is_empty() && text.match_indices(name).any(|(at, _)| is_whole(at))
 }
 
+/// Returns the first 32 bits of the SHA-256 of the parts, each followed by a zero byte.
 pub fn hash<'a>(parts: impl IntoIterator<Item = &'a str>) -> Hash {
     let mut digest = Sha256::new();
     for part in parts {

@@ -64,13 +64,15 @@ pub fn within(whole: &Row) -> Vec<Identity> {
     found
 }
 
-/// What [`within`] returns for a whole that lists this resource.
+/// Returns the identity that [`within`] gives this subscription or rule if its topic or group lists it.
+/// `None` for another type, or a record that names no topic or group.
 pub fn as_listed(row: &Row) -> Option<Identity> {
     let part = PARTS.iter().find(|part| part.resource_type == row.resource_type)?;
     Some(part.identity(row.properties.get(part.names_whole_in)?.as_str()?, &row.properties))
 }
 
 impl InlinePart {
+    /// Returns the identity of a subscription or a rule: its `whole`, and the normalised properties that tell it from others.
     fn identity(&self, whole: &str, properties: &Map<String, Value>) -> Identity {
         let text = |name: &str| Some(properties.get(name)?.to_string().trim_matches('"').to_ascii_lowercase());
         // EC2 ignores the ports of a rule for all protocols, and takes a protocol by its name or its number.

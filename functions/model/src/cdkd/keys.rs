@@ -28,6 +28,7 @@ impl StackKey {
         StackKey { prefix: prefix.into(), stack: stack.into(), region: region.into() }
     }
 
+    /// Returns the key of `name` in the stack's folder: `{prefix}/{stack}/{region}/{name}`.
     fn at(&self, name: &str) -> String {
         format!("{}/{}/{}/{name}", self.prefix, self.stack, self.region)
     }
@@ -38,29 +39,31 @@ impl StackKey {
     pub fn lock(&self) -> String {
         self.at("lock.json")
     }
-    /// The state in the layout without regions.
+    /// Returns the key of the state in the layout without regions.
     pub fn legacy_state(&self) -> String {
         format!("{}/{}/state.json", self.prefix, self.stack)
     }
-    /// The lock in the layout without regions.
+    /// Returns the key of the lock in the layout without regions.
     pub fn legacy_lock(&self) -> String {
         format!("{}/{}/lock.json", self.prefix, self.stack)
     }
-    /// The journal of a failed deploy.
+    /// Returns the key of the journal of a failed deploy.
     pub fn rollback_journal(&self) -> String {
         self.at("rollback-journal.json")
     }
+    /// Returns the key of the ledger in which cdkd stores the tokens of its creates.
     pub fn create_tokens(&self) -> String {
         self.at("create-tokens.json")
     }
-    /// The id of this lifetime of the stack, from which cdkd makes the names of its resources.
+    /// Returns the key of the object with the ID of this lifetime of the stack, from which cdkd makes the names of its resources.
     pub fn stack_instance(&self) -> String {
         self.at("stack-instance.json")
     }
-    /// The resources that the stack has left in AWS, which its next deployment may adopt.
+    /// Returns the key of cdkd's list of the resources that the stack has left in AWS, which its next deployment may adopt.
     pub fn retained(&self) -> String {
         self.at("retained.json")
     }
+    /// Returns the folder with the stack's files of events and their index.
     pub fn deployments(&self) -> String {
         self.at("deployments/")
     }
@@ -70,22 +73,25 @@ impl StackKey {
     pub fn events_index(&self) -> String {
         self.at("deployments/index.json")
     }
+    /// Returns the key of cdkd's index of the exports of all stacks in this prefix and region.
     pub fn exports_index(&self) -> String {
         format!("{}{}/exports.json", self.exports_folder(), self.region)
     }
 
+    /// Returns the folder with the exports indexes of all regions.
     pub fn exports_folder(&self) -> String {
         format!("{}/_index/", self.prefix)
     }
-    /// The moves of `cdkd refactor` that have not ended, for all stacks under the prefix.
+    /// Returns the key of the list of the moves of `cdkd refactor` that have not ended, for all stacks under the prefix.
     pub fn pending_moves(&self) -> String {
         format!("{}/_refactor/pending.json", self.prefix)
     }
-    /// cdkd's note of the prefix under which the stack is deployed. It lies outside all prefixes. A nested stack has its root's.
+    /// Returns the key of cdkd's note of the prefix under which the stack is deployed.
+    /// It lies outside all prefixes. A nested stack has its root's.
     pub fn registry_marker(&self) -> String {
         format!("{REGISTRY_FOLDER}{}/{}.json", self.region, root_of(&self.stack))
     }
-    /// Ebb's run record; `.json` and `.html` reports lie beside it.
+    /// Returns the key of Ebb's run record. The `.json` and `.html` reports lie next to it.
     pub fn run_record(&self, run_id: &str) -> String {
         format!("ebb/runs/{}.json", self.at(run_id))
     }
@@ -103,19 +109,20 @@ impl StackKey {
     pub fn report_html(&self, run_id: &str) -> String {
         format!("ebb/runs/{}.report.html", self.at(run_id))
     }
-    /// Says until when a person keeps the stack. A nested stack is kept with its root.
+    /// Returns the key of the object that says until when a person keeps the stack. A nested stack is kept with its root.
     pub fn kept(&self) -> String {
         format!("{}{}/{}.json", kept_folder(&self.prefix), root_of(&self.stack), self.region)
     }
-    /// The list of what the stack's teardowns have left in AWS.
+    /// Returns the key of the list of what the stack's teardowns have left in AWS.
     pub fn leftovers(&self) -> String {
         format!("{}{}/{}.json", leftovers_folder(&self.prefix), self.stack, self.region)
     }
-    /// The folder with the rows of these leftovers: one object for each run that has left some.
+    /// Returns the folder with the rows of the stack's leftovers: one object for each run that has left some.
     pub fn saved_rows_folder(&self) -> String {
         format!("ebb/rows/{}", self.at(""))
     }
 
+    /// Returns the key of the records that one run has saved for its leftovers.
     pub fn saved_rows(&self, run_id: &str) -> String {
         format!("{}{run_id}.json", self.saved_rows_folder())
     }
@@ -129,10 +136,12 @@ impl StackKey {
     }
 }
 
+/// Returns the key of Ebb's index of all states under a prefix.
 pub fn states_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/states.json")
 }
 
+/// Returns the key of Ebb's index of all lists of leftovers under a prefix.
 pub fn leftovers_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/leftovers.json")
 }
@@ -148,7 +157,7 @@ pub fn sweep_hints(prefix: &str, sweep_id: &str) -> String {
     format!("{}_sweeps/hints/{sweep_id}/", own_folder("results", prefix))
 }
 
-/// Says when old history under a prefix was last deleted.
+/// Returns the key of the object that says when old history under a prefix was last deleted.
 pub fn history_cleaned(prefix: &str) -> String {
     format!("ebb/index/{prefix}/cleaned.json")
 }
@@ -157,16 +166,19 @@ pub fn leftovers_folder(prefix: &str) -> String {
     own_folder("leftovers", prefix)
 }
 
+/// Returns the folder with the keeps of the stacks under a prefix.
 pub fn kept_folder(prefix: &str) -> String {
     format!("ebb/kept/{prefix}/")
 }
 
-/// Says why a KMS key is still needed. `key_id` can be an alias. All prefixes and regions share the folder.
+/// Returns the key of the object that says why a KMS key is still needed.
+/// `key_id` can be an alias. All prefixes and regions share the folder.
 pub fn needed_key(key_id: &str) -> String {
     format!("ebb/needed-keys/{key_id}.txt")
 }
 
-/// Says that a teardown has retained a resource for good. `name` identifies it in the region. All prefixes share the folder.
+/// Returns the key of the mark which says that a teardown has retained a resource for good.
+/// `name` identifies it in the region. All prefixes share the folder.
 pub fn retained_mark(region: &str, name: &str) -> String {
     format!("ebb/retained/{region}/{}.json", &crate::text::digest(name.as_bytes())[..32])
 }

@@ -50,6 +50,7 @@ pub(crate) fn observed_keys(resource_type: &str, observed: Option<&RawValue>) ->
     key_texts("", &observed).into_iter().map(str::to_owned).collect()
 }
 
+/// Says whether the row is a KMS key that can encrypt the data of other resources.
 /// AWS's services encrypt data only with symmetric keys.
 /// <https://docs.aws.amazon.com/kms/latest/developerguide/symm-asymm-choose-key-spec.html>
 pub fn can_encrypt(row: &crate::Row) -> bool {

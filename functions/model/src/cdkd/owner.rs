@@ -21,6 +21,7 @@ pub fn owners_of(row: &Row) -> impl Iterator<Item = String> {
     tags.filter_map(|(_, value)| Some(text::brief(value?.as_str().filter(|owner| !owner.trim().is_empty())?, MAX_OWNER)))
 }
 
+/// Returns the owner if the set has exactly one, and that is not empty.
 pub fn only_owner(mut owners: BTreeSet<String>) -> Option<String> {
     owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty())
 }

@@ -59,7 +59,7 @@ impl Resource {
         }
     }
 
-    /// A boolean property; cdkd records `true` and `"true"` alike.
+    /// Says whether a boolean property is true. cdkd records `true` and `"true"` alike.
     pub fn flag(&self, property: &str) -> bool {
         is_true(self.properties.get(property))
     }
@@ -78,15 +78,17 @@ impl Resource {
     }
 }
 
+/// Says whether the properties have a `DBClusterIdentifier` that is not empty.
 pub(crate) fn names_cluster(properties: &Map<String, Value>) -> bool {
     properties.get("DBClusterIdentifier").is_some_and(|cluster| !cluster.is_null() && cluster != "")
 }
 
+/// Says whether the value is `true`, as a boolean or as a text.
 pub fn is_true(value: Option<&Value>) -> bool {
     matches!(value, Some(Value::Bool(true))) || value.and_then(Value::as_str) == Some("true")
 }
 
-/// A NoEcho mask or a dynamic reference: must never be sent to AWS as an address.
+/// Says whether the text contains a NoEcho mask or a dynamic reference. Such a text must never be sent to AWS as an address.
 pub fn is_masked(text: &str) -> bool {
     text.contains("***") || text.contains("{{resolve")
 }
@@ -97,6 +99,7 @@ pub fn is_placeholder(text: &str) -> bool {
     text == "***" || text.contains("{{resolve:")
 }
 
+/// Says whether any text in the properties, at any depth, is a mask or contains a dynamic reference.
 pub fn holds_mask(properties: &Map<String, Value>) -> bool {
     properties.values().flat_map(json::texts).any(is_placeholder)
 }

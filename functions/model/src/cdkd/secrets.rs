@@ -30,6 +30,7 @@ pub(crate) fn observed(properties: Option<&RawValue>) -> Vec<String> {
     among(&members).into_iter().map(str::to_owned).collect()
 }
 
+/// Returns the secret values among the members, at any depth.
 fn among(members: &Map<String, Value>) -> Vec<&str> {
     let mut secrets = Vec::new();
     for (name, value) in members {
@@ -38,6 +39,7 @@ fn among(members: &Map<String, Value>) -> Vec<&str> {
     secrets
 }
 
+/// Adds the secrets in the value of the member `name` to `secrets`. With `is_in_secret`, a member around it has a secret's name.
 fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut Vec<&'v str>) {
     let is_secret = is_in_secret || is_secret_name(name);
     match value {
@@ -60,17 +62,19 @@ fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut V
     }
 }
 
-/// `url` begins after its scheme, as in `app:password@db.example.com/shop`.
+/// Returns the password in a URL, if it has one. `url` begins after its scheme, as in `app:password@db.example.com/shop`.
 fn password(url: &str) -> Option<&str> {
     let authority = url.split(['/', ' ']).next()?;
     Some(authority.rsplit_once('@')?.0.split_once(':')?.1)
 }
 
+/// Says whether the name has a word such as `password` or `token`, and is not that of an address such as `SecretArn`.
 fn is_secret_name(name: &str) -> bool {
     let name = folded(name);
     has_secret_word(&name) && !ADDRESSES.contains(&name.as_str())
 }
 
+/// Says whether the name ends in `Id` or `Ids`, or the text is an ARN.
 /// Only AWS's spelling counts, because a variable such as `VAULT_SECRET_ID` can be a password.
 fn is_id_or_arn(name: &str, text: &str) -> bool {
     name.ends_with("Id") || name.ends_with("Ids") || text.starts_with("arn:aws")
@@ -80,7 +84,7 @@ fn has_secret_word(text: &str) -> bool {
     SECRET_WORDS.iter().any(|word| text.contains(word))
 }
 
-/// `API_KEY` and `ApiKey` are the same name.
+/// Returns only the ASCII letters and digits of a text, in lower case, so that `API_KEY` and `ApiKey` are the same name.
 fn folded(text: &str) -> String {
     // As bytes, because this runs for the whole text of each resource.
     let mut letters = text.as_bytes().to_vec();

@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use crate::{Arn, Code, is_masked, is_region, text};
 
+/// Returns the region in a `ServiceToken`, or `None` if that is no ARN.
 pub fn region(token: &str) -> Option<&str> {
     Arn::parse(token).map(|arn| arn.region)
 }

@@ -50,10 +50,12 @@ impl TagValues {
         TagValues { date: date.ok(), no_date: date.err(), lifetime: lifetime.ok(), no_lifetime: lifetime.err(), hash }
     }
 
+    /// Returns the values of a tag that Ebb cannot read, with the reasons why it is no date and no lifetime.
     fn unknown(no_date: NoDate, no_lifetime: NoDuration) -> TagValues {
         TagValues { no_date: Some(no_date), no_lifetime: Some(no_lifetime), hash: Some(NO_SINGLE_VALUE), ..TagValues::default() }
     }
 
+    /// Merges the values of two resources: the later date, the longer lifetime, and the hash unless the two differ.
     pub fn and(self, other: TagValues) -> TagValues {
         TagValues {
             date: self.date.max(other.date),
@@ -64,13 +66,15 @@ impl TagValues {
         }
     }
 
-    /// Whether the tag looks like one of the whole stack. Others, such as `Name`, differ from resource to resource.
+    /// Says whether the tag looks like one of the whole stack: it has a date, a lifetime, or the same value everywhere.
+    /// Others, such as `Name`, differ from resource to resource.
     pub fn may_choose_a_stack(&self) -> bool {
         self.date.is_some() || self.lifetime.is_some() || self.hash != Some(NO_SINGLE_VALUE)
     }
 }
 
-/// 52 bits of SHA-256: too many for two values to be taken for each other, and few enough for every reader of JSON.
+/// Hashes a tag's key and its trimmed value to 52 bits of SHA-256: too many for two values to be taken for each other, and few
+/// enough for every reader of JSON.
 pub fn hash(key: &str, value: &str) -> ValueHash {
     let digest = Sha256::new().chain_update(key).chain_update([0]).chain_update(value.trim()).finalize();
     (digest.iter().take(8).fold(0, |hash, byte| hash << 8 | u64::from(*byte)) >> 12).max(NO_SINGLE_VALUE + 1)

@@ -27,6 +27,7 @@ pub fn in_state(state: &StateDoc) -> Option<&'static str> {
     state.has_unknown_protection().then_some(MAY_PROTECT)
 }
 
+/// Returns the error which says that only cdkd can delete the stack, and why.
 pub fn refusal(stack: &str, why: &str) -> RunError {
     Refusal::NeedsCdkd.because(format!("only cdkd can delete {} completely: {why}", text::brief(stack, 255)))
 }

@@ -37,7 +37,7 @@ impl<'a> ExecutionArn<'a> {
     }
 }
 
-/// The run's id: sorts by time, and two executions never share one.
+/// Makes the ID of a run from its start and a hash of its execution's ARN. IDs sort by time, and two executions never share one.
 pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
     let hex = &text::digest(execution_arn.as_bytes())[..8];
     let instant: String = text::iso(started_at).chars().filter(|c| !"-:.".contains(*c)).collect();

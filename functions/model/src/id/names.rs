@@ -9,11 +9,12 @@ pub fn is_account(id: &str) -> bool {
     id.len() == 12 && id.chars().all(|c| c.is_ascii_digit())
 }
 
+/// Returns the account in an ARN, or an empty text if it is no ARN.
 pub fn account_of_role(arn: &str) -> &str {
     Arn::parse(arn).map_or("", |arn| arn.account)
 }
 
-/// cdkd's and CDK's stack names, nested ones joined by `~`.
+/// Says whether cdkd and CDK accept this as a stack's name. Nested ones are joined by `~`.
 pub fn is_stack_name(name: &str) -> bool {
     let mut levels = nesting::levels(name);
     let root = levels.next().unwrap_or_default();
@@ -23,7 +24,8 @@ pub fn is_stack_name(name: &str) -> bool {
         && levels.all(|level| !level.is_empty() && level.chars().all(|c| c.is_ascii_alphanumeric()))
 }
 
-/// `us-west-2`, `us-gov-east-1`, `eusc-de-east-1`: tested before it becomes part of an endpoint or a key.
+/// Says whether the name has the form of a region: `us-west-2`, `us-gov-east-1`, `eusc-de-east-1`.
+/// Ebb tests that before a name becomes part of an endpoint or a key.
 pub fn is_region(name: &str) -> bool {
     let [words @ .., number] = &name.split('-').collect::<Vec<_>>()[..] else { return false };
     let are_words = words.iter().all(|word| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase()));
@@ -31,13 +33,14 @@ pub fn is_region(name: &str) -> bool {
     name.len() <= 32 && has_area && are_words && matches!(number.as_bytes(), [b'0'..=b'9'])
 }
 
-/// S3's general rule for names.
+/// Says whether the name follows S3's general rule for names.
 pub fn is_bucket_name(name: &str) -> bool {
     let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '.' || c == '-';
     let edge = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
     (3..=63).contains(&name.len()) && name.chars().all(inner) && name.starts_with(edge) && name.ends_with(edge)
 }
 
+/// Checks a state prefix, and returns what is wrong with it as the rest of a sentence.
 /// A prefix may be empty and may contain slashes, but it must not be the folder that Ebb uses in the bucket.
 pub fn check_prefix(prefix: &str) -> Result<(), &'static str> {
     match prefix {

@@ -46,6 +46,7 @@ pub fn below<'a>(name: &'a str, outer: &str) -> Option<&'a str> {
     name.strip_prefix(outer)?.strip_prefix(LEVEL)
 }
 
+/// Says whether `stack` is nested in `outer`, at any depth. `outer` itself is not.
 pub fn is_nested_in(stack: &str, outer: &str) -> bool {
     below(stack, outer).is_some()
 }
@@ -55,12 +56,12 @@ pub fn is_within(stack: &str, outer: &str) -> bool {
     stack == outer || is_nested_in(stack, outer)
 }
 
-/// A text without a slash counts as a stack.
+/// Returns the stack in a resource's ID. A text without a slash counts as a stack.
 pub fn stack_of(id: &str) -> &str {
     ResourceId::parse(id).map_or(id, |id| id.stack)
 }
 
-/// A text without a slash counts as a logical ID.
+/// Returns the logical ID in a resource's ID. A text without a slash counts as a logical ID.
 pub fn logical_id_of(id: &str) -> &str {
     ResourceId::in_stack("", id).logical_id
 }

@@ -10,6 +10,7 @@ pub struct Shape {
     pub len: usize,
 }
 
+/// Indents a JSON text as cdkd does, and changes only its white space.
 pub(crate) fn indent(json: &str) -> Vec<u8> {
     indent_parts(&[json])
 }
@@ -64,7 +65,7 @@ fn lay_out<'a>(tokens: impl Iterator<Item = &'a [u8]>, mut write: impl FnMut(&[u
     deepest
 }
 
-/// No token is empty.
+/// Splits a JSON text into its tokens, without white space. No token is empty.
 fn tokens(json: &[u8]) -> impl Iterator<Item = &[u8]> {
     let ends_token = |byte: &u8| byte.is_ascii_whitespace() || b"{}[],:\"".contains(byte);
     let mut rest = json;
@@ -78,6 +79,7 @@ fn tokens(json: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
+/// Returns the length of the string with which `json` begins, with both quotes, or the whole length if it is not closed.
 fn string_end(json: &[u8]) -> usize {
     let mut at = 1;
     while let Some(&byte) = json.get(at) {

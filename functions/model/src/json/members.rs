@@ -34,6 +34,7 @@ impl<'a> Members<'a> {
         self.entries.get(name).copied()
     }
 
+    /// Returns the value of a member, or `None` if it is missing or no string.
     pub(crate) fn string(&self, name: &str) -> Option<String> {
         self.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }

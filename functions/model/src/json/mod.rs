@@ -28,12 +28,13 @@ pub fn items(value: &Value) -> &[Value] {
     }
 }
 
-/// For serde's `skip_serializing_if`.
+/// Says whether the value is its type's default, for serde's `skip_serializing_if`.
 pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// One member of an object, such as its version. The others may have any form.
+/// Reads one member of a JSON object, such as its version, or returns `None` if it is missing or cannot be read as `T`.
+/// The others may have any form.
 pub fn member<T: DeserializeOwned>(object: &[u8], name: &str) -> Option<T> {
     serde_json::from_str(serde_json::from_slice::<HashMap<String, &RawValue>>(object).ok()?.get(name)?.get()).ok()
 }

@@ -19,6 +19,7 @@ const DRIVERS: [Driver; 2] = [
     Driver { creates: "auto_create_group", group: "log_group_name", region: "region" },
 ];
 
+/// Returns the names of the log groups that the settings of a function, a project or a container choose, and that it creates.
 pub(super) fn groups(row: &Row) -> Vec<&str> {
     match row.resource_type.as_str() {
         FUNCTION => property(row, "LoggingConfig")["LogGroup"].as_str().into_iter().collect(),
@@ -35,6 +36,7 @@ pub(super) fn groups(row: &Row) -> Vec<&str> {
     }
 }
 
+/// Returns the log groups that the containers in the property `containers` create in the resource's own region.
 fn groups_in_containers<'a>(row: &'a Row, containers: &str) -> Vec<&'a str> {
     let own_region = row.physical_id.as_deref().and_then(Arn::parse).map(|arn| arn.region);
     let group = |container: &'a Value| {

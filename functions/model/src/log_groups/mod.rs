@@ -184,6 +184,7 @@ pub fn written_by(row: &Row) -> Vec<WrittenLog> {
     logs
 }
 
+/// Returns the log groups with AWS's own names to which the resource can write, whether or not its settings use them.
 fn named_by_aws(row: &Row) -> Vec<WrittenLog> {
     let Some(writer) = WRITERS.iter().find(|writer| writer.types.contains(&row.resource_type.as_str())) else {
         return Vec::new();
@@ -224,6 +225,7 @@ fn writer_of(name: &str) -> Option<(&'static Writer, &str)> {
     WRITERS.iter().find_map(|writer| Some((writer, name.strip_prefix(writer.start)?)))
 }
 
+/// Returns how the name of the log group of a Lambda function or a canary ends, or `None` if the record does not tell.
 fn function(row: &Row, id: &str) -> Option<Vec<End>> {
     if row.resource_type != FUNCTION {
         // The API reference of DeleteCanary has the beginning of the name.
@@ -234,6 +236,7 @@ fn function(row: &Row, id: &str) -> Option<Vec<End>> {
     one(name.to_owned(), is_default(&property(row, "LoggingConfig")["LogGroup"], LAMBDA_START, name))
 }
 
+/// Returns how the name of a CodeBuild project's log group ends, and whether its settings use that group.
 fn project(row: &Row, id: &str) -> Option<Vec<End>> {
     let name = plain(id.split_once(":project/").map_or(id, |(_, name)| name))?;
     let settings = &property(row, "LogsConfig")["CloudWatchLogs"];
@@ -245,40 +248,48 @@ fn is_default(setting: &Value, start: &str, end: &str) -> bool {
     setting.as_str().is_none_or(|group| group.strip_prefix(start) == Some(end))
 }
 
+/// Returns how the name of a REST stage's execution log ends, and whether a method logs to it.
 fn rest_stage(row: &Row, id: &str) -> Option<Vec<End>> {
     one(api_and_stage(id, property(row, "RestApiId"))?, json::items(property(row, "MethodSettings")).iter().any(has_level))
 }
 
+/// Returns how the name of a WebSocket stage's log group ends, and whether a route logs to it.
 fn websocket_stage(row: &Row, id: &str) -> Option<Vec<End>> {
     let mut routes = property(row, "RouteSettings").as_object().into_iter().flat_map(|routes| routes.values());
     one(api_and_stage(id, property(row, "ApiId"))?, has_level(property(row, "DefaultRouteSettings")) || routes.any(has_level))
 }
 
+/// Says whether the settings have a `LoggingLevel` other than `OFF`.
 fn has_level(settings: &Value) -> bool {
     settings["LoggingLevel"].as_str().is_some_and(|level| level != "OFF")
 }
 
+/// Returns `{api}/{stage}` for the ID of a stage, or `None` if a part is missing or no plain name.
 /// Cloud Control's ID of a stage has the API, too.
 fn api_and_stage(id: &str, api: &Value) -> Option<String> {
     let (api, stage) = id.split_once('|').or_else(|| Some((api.as_str()?, id)))?;
     Some(format!("{}/{}", plain(api)?, plain(stage)?))
 }
 
+/// Returns how the name of an AppSync API's log group ends, and whether the API has a `LogConfig`.
 fn appsync_api(row: &Row, id: &str) -> Option<Vec<End>> {
     let is_used = !property(row, "LogConfig").is_null() || !property(row, "EventConfig")["LogConfig"].is_null();
     one(plain(id.split_once(":apis/").map_or(id, |(_, api)| api))?.to_owned(), is_used)
 }
 
+/// Returns how the name of an ECS cluster's Container Insights group ends, and whether the cluster has switched that on.
 fn container_insights(row: &Row, id: &str) -> Option<Vec<End>> {
     let is_on = |setting: &Value| setting["Name"] == "containerInsights" && setting["Value"] != "disabled";
     one(format!("{}/performance", plain(last_part(id))?), json::items(property(row, "ClusterSettings")).iter().any(is_on))
 }
 
+/// Returns how the names of the log groups end to which a database or a cluster exports its logs.
 fn exports(row: &Row, id: &str) -> Option<Vec<End>> {
     let logs = json::items(property(row, "EnableCloudwatchLogsExports")).iter().filter_map(Value::as_str);
     Some(logs.map(|log| End { text: format!("{}/{log}", last_part(id).to_lowercase()), is_used: true }).collect())
 }
 
+/// Returns how the name of an EKS cluster's log group ends, and whether its control plane logs to it.
 fn control_plane(row: &Row, id: &str) -> Option<Vec<End>> {
     let mut cdk_setups = json::items(&property(row, "Config")["logging"]["clusterLogging"]).iter();
     let is_used = !json::items(&property(row, "Logging")["ClusterLogging"]["EnabledTypes"]).is_empty()
@@ -286,6 +297,7 @@ fn control_plane(row: &Row, id: &str) -> Option<Vec<End>> {
     one(format!("{}/cluster", last_part(id)), is_used)
 }
 
+/// Returns how the names of the five log groups of an Airflow environment end, and which of them are enabled.
 fn airflow(row: &Row, id: &str) -> Option<Vec<End>> {
     let end = |(setting, log): &(&str, &str)| End {
         text: format!("{}-{log}", last_part(id)),
@@ -294,10 +306,12 @@ fn airflow(row: &Row, id: &str) -> Option<Vec<End>> {
     Some(AIRFLOW.iter().map(end).collect())
 }
 
+/// Returns the list for a writer with a single log group, whose name ends in `text`.
 fn one(text: String, is_used: bool) -> Option<Vec<End>> {
     Some(vec![End { text, is_used }])
 }
 
+/// Returns a recorded property, or `null` if it is missing.
 fn property<'a>(row: &'a Row, name: &str) -> &'a Value {
     row.properties.get(name).unwrap_or(&Value::Null)
 }
@@ -307,14 +321,17 @@ fn last_part(id: &str) -> &str {
     id.rsplit([':', '/']).next().unwrap_or(id)
 }
 
+/// Splits `first/second`, or returns `None` unless both parts are plain names.
 fn two_parts(end: &str) -> Option<(&str, &str)> {
     end.split_once('/').and_then(|(first, second)| plain(first).zip(plain(second)))
 }
 
+/// Returns the name if it is not empty and has only ASCII letters, digits, `-` and `_`.
 fn plain(name: &str) -> Option<&str> {
     (!name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))).then_some(name)
 }
 
+/// Says whether the name of a log group can have this character.
 fn is_name_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || "-_./#".contains(c)
 }

@@ -33,6 +33,7 @@ pub enum LogOwner<'a> {
 }
 
 impl<'a> LogOwner<'a> {
+    /// Returns the resource for which AWS makes a log group with this name, or `None` if the name is none of AWS's.
     pub fn from_group_name(group: &'a str) -> Option<Self> {
         writer_of(group).and_then(|(writer, end)| (writer.owner)(end))
     }

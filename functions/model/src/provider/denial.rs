@@ -19,7 +19,7 @@ pub fn is_by_service_control_policy(said_by_aws: &str) -> bool {
     said_by_aws.to_lowercase().contains(SERVICE_CONTROL_POLICY)
 }
 
-/// `None` if AWS does not say.
+/// Returns which kind of policy has to allow the denied call, or `None` if AWS does not say.
 pub fn remedy(said_by_aws: &str) -> Option<Remedy> {
     let said_by_aws = said_by_aws.to_lowercase();
     PHRASES.iter().find(|(phrase, _)| said_by_aws.contains(phrase)).map(|(_, policy)| Remedy::Allow(*policy))

@@ -59,10 +59,12 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
+    /// Returns how much time has passed since `at`.
     pub fn since(&self, at: Millis) -> Duration {
         Duration::from_millis(self.clock.now().saturating_sub(at))
     }
 
+    /// Says whether the call may go on, because its soft deadline has not come yet.
     pub fn has_time(&self) -> bool {
         self.clock.now() < self.soft_deadline
     }
@@ -78,6 +80,7 @@ pub fn fingerprint(id: &str) -> String {
     text::digest(id.rsplit('/').next().unwrap_or(id).as_bytes())[..16].to_owned()
 }
 
+/// Returns 32 hexadecimal digits that are always the same for this execution, this resource and this purpose.
 pub(crate) fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {
     text::digest(format!("{}\n{stack}\n{logical_id}\n{purpose}", run.execution).as_bytes())[..32].to_owned()
 }

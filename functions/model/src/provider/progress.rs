@@ -39,23 +39,27 @@ impl Progress {
 
     pub const DELETED: Progress = Progress::Deleted { note: None, final_snapshot: None };
 
-    /// Deleted by this call, or `already` before it.
+    /// Returns `AlreadyGone` if the resource was deleted `already` before this call, and otherwise `Deleted`.
     pub fn gone(already: bool) -> Progress {
         if already { Progress::AlreadyGone } else { Progress::DELETED }
     }
 
+    /// Returns `Deleted` with a note for the report.
     pub fn deleted_with(note: impl Into<Cow<'static, str>>) -> Progress {
         Progress::Deleted { note: Some(note.into()), final_snapshot: None }
     }
 
+    /// Returns `Deleted` with the final snapshot, and a note that names it.
     pub fn deleted_after(snapshot: FinalSnapshot) -> Progress {
         Progress::Deleted { note: Some(snapshot.note().into()), final_snapshot: Some(snapshot) }
     }
 
+    /// Asks for another call after `callback_delay`, and stores nothing new for it.
     pub fn in_progress(callback_delay: Duration, message: impl Into<Cow<'static, str>>) -> Progress {
         Progress::in_progress_with(callback_delay, message, CallbackContext::default())
     }
 
+    /// Asks for another call after `callback_delay`, and stores `context` for it.
     pub fn in_progress_with(
         callback_delay: Duration,
         message: impl Into<Cow<'static, str>>,
@@ -91,7 +95,7 @@ impl Progress {
         self
     }
 
-    /// No call could address it, or Ebb could not verify that it is deleted.
+    /// Returns `Skipped`: no call could address the resource, or Ebb could not verify that it is deleted.
     pub fn skipped(reason: Code, message: impl Into<Cow<'static, str>>) -> Progress {
         Progress::Skipped { reason, message: message.into() }
     }
@@ -108,15 +112,17 @@ pub struct FinalSnapshot {
 }
 
 impl FinalSnapshot {
+    /// Returns a final snapshot that is known to be taken.
     pub fn taken(name: &str) -> Self {
         FinalSnapshot { name: text::display(name), unverified: false }
     }
 
+    /// Returns a final snapshot that may not exist, because something else may have deleted the resource.
     pub fn unsure(name: &str) -> Self {
         FinalSnapshot { unverified: true, ..FinalSnapshot::taken(name) }
     }
 
-    /// The same for people.
+    /// Returns the note for people that names the snapshot, and asks them to check it if it is unverified.
     pub(crate) fn note(&self) -> String {
         match self.unverified {
             false => format!("final snapshot: {}", self.name),
@@ -180,6 +186,7 @@ impl CallbackContext {
         }
     }
 
+    /// Stores why the delete has failed, and forgets the error that Ebb has retried.
     /// The next call only undoes what the run has changed for the delete, and its errors have their own time limits.
     pub fn fail(&mut self, failure: DeleteError) {
         (self.failure, self.error) = (Some(failure.shortened()), None);
@@ -197,7 +204,7 @@ impl CallbackContext {
 }
 
 impl From<Value> for CallbackContext {
-    /// Data that only the type's provider reads.
+    /// Returns a context with data that only the type's provider reads, and nothing else.
     fn from(provider: Value) -> Self {
         CallbackContext { provider: Some(provider), ..CallbackContext::default() }
     }
@@ -285,6 +292,7 @@ pub struct DeleteError {
 }
 
 impl DeleteError {
+    /// Returns an error that Ebb does not retry.
     pub fn fatal(reason: impl Into<Reason>, message: impl Into<String>) -> Self {
         DeleteError { reason: reason.into(), kind: ErrorKind::Fatal, message: message.into(), remedy: None }
     }
@@ -301,6 +309,7 @@ impl DeleteError {
         matches!(self.kind, ErrorKind::Protected | ErrorKind::Denied | ErrorKind::Fatal)
     }
 
+    /// Returns the error which says that no changing call may start, because the lock is lost, closed or about to expire.
     pub fn fence_closed(message: impl Into<String>) -> Self {
         DeleteError { kind: ErrorKind::FenceClosed, ..DeleteError::fatal(Code::FenceClosed, message) }
     }

@@ -4,8 +4,8 @@ use serde_json::{Map, Value};
 
 use crate::Resource;
 
-/// Why AWS cannot take the final snapshot that the resource's deletion policy asks for. A delete without the snapshot would
-/// lose the data, so cdkd refuses such a resource, too.
+/// Returns why AWS cannot take the final snapshot that the resource's deletion policy asks for, or `None` if it can or none is
+/// due. A delete without the snapshot would lose the data, so cdkd refuses such a resource, too.
 pub fn unsupported(resource: &Resource) -> Option<String> {
     let name = resource.resource_type.as_str();
     let why = || match ebb_catalog::delete_options::naming_snapshot(name, &resource.properties) {
@@ -15,6 +15,7 @@ pub fn unsupported(resource: &Resource) -> Option<String> {
     (resource.snapshot && ebb_catalog::find(name).snapshot.is_none()).then(why)
 }
 
+/// Returns the message that no final snapshot can be taken of `what`, although its policy asks for one.
 pub fn cannot_be_taken(what: &str) -> String {
     format!("no final snapshot can be taken of {what}, although its DeletionPolicy asks for one")
 }

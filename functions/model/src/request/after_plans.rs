@@ -18,6 +18,7 @@ pub struct PlanName<'a> {
 }
 
 impl<'a> PlanName<'a> {
+    /// Reads `region/Stack/ID`, or returns `None` if a part is missing or not valid.
     pub fn parse(text: &'a str) -> Option<Self> {
         let (region, rest) = text.split_once('/')?;
         let (stack, id) = rest.split_once('/')?;
@@ -30,6 +31,7 @@ impl<'a> PlanName<'a> {
     }
 }
 
+/// Refuses an `afterPlans` that is too long, has a malformed name, or is not in the dry run of a stack.
 pub(super) fn check(Request { after_plans, dry_run, options, .. }: &Request) -> Result<()> {
     let is_allowed = after_plans.is_empty() || *dry_run && !options.is_of_leftovers();
     require(is_allowed, "afterPlans", "is only for the dry run of a stack: take it out of the input")?;

@@ -31,6 +31,7 @@ pub struct RequestContext {
 }
 
 impl RequestContext {
+    /// Reads the field `context` of a request. One that is missing or malformed counts as empty.
     pub fn read(request: &Value) -> RequestContext {
         RequestContext::deserialize(&request[FIELD]).unwrap_or_default()
     }

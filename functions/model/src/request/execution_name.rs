@@ -59,6 +59,7 @@ pub struct NameInSweep<'a> {
 }
 
 impl<'a> NameInSweep<'a> {
+    /// Takes apart the name of an execution, or returns `None` if no sweep gives such a name.
     pub fn parse(name: &'a str) -> Option<Self> {
         let own = [PLAN_PREFIX, SWEEP_DRY_RUN_PREFIX].iter().find_map(|prefix| name.strip_prefix(*prefix)).unwrap_or(name);
         let (start, rest) = own.split_once('.')?;
@@ -68,6 +69,7 @@ impl<'a> NameInSweep<'a> {
         Some(NameInSweep { sweep_id, stack, location: location.parse().ok()?, is_second, is_cut: name.len() >= MAX_NAME })
     }
 
+    /// Says whether the name can be that of this stack's execution. If it was cut, the beginning of the stack's name is enough.
     pub fn may_be_of(&self, stack: &str) -> bool {
         let stack = String::from_iter(nesting::levels(stack));
         if self.is_cut { stack.starts_with(self.stack) } else { stack == self.stack }
@@ -87,6 +89,7 @@ pub fn start_of_sweep(execution: &str) -> Option<crate::Millis> {
 }
 
 impl Run {
+    /// Says whether a sweep has started it, by the name of its execution.
     /// The input cannot tell, because a person who starts a teardown again in the console copies it. In a sweep, `goesWith` comes
     /// from the choice, and no person vouches for it.
     pub fn is_in_sweep(&self) -> bool {

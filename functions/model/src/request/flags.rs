@@ -55,6 +55,7 @@ pub fn verbatim(words: &str) -> String {
     if replace_fields(words) == words { words.to_owned() } else { format!("“{words}”") }
 }
 
+/// Puts flags in place of the fields and options that a message names, and removes its advice in JSON.
 fn replace_fields(message: &str) -> String {
     let mut message = without_json(message);
     for (field, flag) in FIELDS.into_iter().chain(RequestOption::ALL.iter().map(|option| (option.field(), option.flag()))) {
@@ -67,10 +68,12 @@ fn replace_fields(message: &str) -> String {
     message.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
+/// Cuts off the end of a message that offers JSON for the console, and rewords its advice about `dryRun` for the command.
 fn without_json(message: &str) -> String {
     without_dry_run(ENDS_IN_JSON.into_iter().fold(message, |message, start| message.split(start).next().unwrap_or_default()))
 }
 
+/// Rewords the advice to confirm a sweep as "without --dry-run".
 /// A sweep's dry run advises `with "confirm": "name" instead of "dryRun": true`. The command confirms by itself.
 fn without_dry_run(message: &str) -> String {
     let parts = message.split_once(r#"with "confirm": ""#);

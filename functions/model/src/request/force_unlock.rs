@@ -27,6 +27,7 @@ pub struct ForceUnlockRequest {
 }
 
 impl ForceUnlockRequest {
+    /// Reads the input of `force-unlock` strictly, and checks the names in it.
     pub fn parse(payload: &serde_json::Value) -> Result<Self> {
         let json = payload.to_string();
         let mut input = Input::parse(&json, EXAMPLE)?;

@@ -35,6 +35,7 @@ pub struct Input<'a> {
 }
 
 impl<'a> Input<'a> {
+    /// Reads an input as a JSON object, and takes out its context and its notes. It refuses one that has nothing else.
     /// `example` is the smallest valid input.
     pub fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| not_an_object(json, example))?;
@@ -73,6 +74,7 @@ impl<'a> Input<'a> {
         )))
     }
 
+    /// Removes a field from the input and returns its JSON text, or `None` if it is missing.
     pub fn take(&mut self, name: &str) -> Option<&'a str> {
         self.members.entries.shift_remove(name).map(RawValue::get)
     }
@@ -88,6 +90,8 @@ impl<'a> Input<'a> {
         self.read(true)
     }
 
+    /// Reads the fields of `T`, with an error that names the wrong field.
+    /// With `is_last`, it also refuses unknown and repeated fields.
     fn read<T: DeserializeOwned>(&mut self, is_last: bool) -> Result<T> {
         let object = Object { members: &self.members, known: &mut self.known, is_last };
         serde_path_to_error::deserialize(object).map_err(|error| {
@@ -106,6 +110,7 @@ impl<'a> Input<'a> {
     }
 }
 
+/// Returns the error for an input that is no JSON object.
 /// serde_json's message of a syntax error has the line and the column, and nothing of the text.
 fn not_an_object(json: &str, example: &str) -> RunError {
     match serde_json::from_str::<serde_json::Value>(json) {
@@ -114,10 +119,12 @@ fn not_an_object(json: &str, example: &str) -> RunError {
     }
 }
 
+/// Returns the error `InvalidRequest` with this message.
 pub fn invalid(what: impl AsRef<str>) -> RunError {
     RunResult::InvalidRequest.because(what)
 }
 
+/// Refuses the request unless `is_valid`, with a message that names the `field` and goes on with `what`.
 pub fn require(is_valid: bool, field: impl Display, what: impl Display) -> Result<()> {
     if is_valid { Ok(()) } else { Err(invalid(format!("`{field}` {what}"))) }
 }
@@ -143,12 +150,12 @@ impl Error for InputProblem {
         InputProblem::Missing(field)
     }
 
-    /// Serde's own text shows the value.
+    /// Returns an error that says only what is expected, because serde's own text shows the value.
     fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
         InputProblem::Value(format!("must be {expected}"))
     }
 
-    /// Serde's own text shows the value.
+    /// Returns an error that says only what is expected, because serde's own text shows the value.
     fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
         InputProblem::Value(format!("must be {expected}"))
     }
@@ -206,6 +213,7 @@ impl<'de> Deserializer<'de> for Object<'_, '_> {
 struct Json<'a>(&'a RawValue);
 
 impl Json<'_> {
+    /// Reads the value as `T`, or fails with "must be" and the `expected` words.
     fn read<T: DeserializeOwned>(&self, expected: &str) -> Result<T, InputProblem> {
         serde_json::from_str(self.0.get()).map_err(|_| InputProblem::Value(format!("must be {expected}")))
     }
@@ -234,11 +242,12 @@ impl<'de> Deserializer<'de> for Json<'_> {
         visitor.visit_string(self.read("a string")?)
     }
 
-    /// `null` is not the same as a missing field.
+    /// Reads the value as present, because `null` is not the same as a missing field.
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         visitor.visit_some(self)
     }
 
+    /// Reads a list, and refuses an empty one.
     /// An empty list may come from a script that found nothing. It must not mean the same as a missing list.
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         let elements = serde_json::from_str::<Vec<&RawValue>>(self.0.get()).ok().filter(|elements| !elements.is_empty());
@@ -256,6 +265,7 @@ impl<'de> Deserializer<'de> for Json<'_> {
         Object { members: &members, known: &mut Vec::new(), is_last: true }.deserialize_struct(name, fields, visitor)
     }
 
+    /// Reads an object, and refuses one that is empty or has a name twice.
     /// As for a list, an empty object must not mean the same as a missing one.
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         let members = Members::parse(self.0.get()).ok().filter(|members| !members.entries.is_empty());
@@ -266,7 +276,7 @@ impl<'de> Deserializer<'de> for Json<'_> {
         visitor.visit_map(MapDeserializer::new(members.entries.iter().map(|(name, raw)| (name.as_str(), Json(raw)))))
     }
 
-    /// For a field that takes a string, or a list or a boolean.
+    /// Reads a field that takes a string, or a list or a boolean. It refuses any other value.
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, InputProblem> {
         match text::kind(self.0.get()) {
             "a string" => self.deserialize_string(visitor),

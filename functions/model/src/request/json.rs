@@ -63,7 +63,7 @@ impl Request {
     }
 }
 
-/// Sets a field of an input, unless the value says nothing.
+/// Sets a field of an input, unless the value is `null`, `false` or empty.
 pub fn set(input: &mut Value, field: &str, value: impl Serialize) {
     let value = json!(value);
     if ![json!(null), json!(false), json!(""), json!([]), json!({})].contains(&value) {
@@ -71,10 +71,12 @@ pub fn set(input: &mut Value, field: &str, value: impl Serialize) {
     }
 }
 
+/// Reads a member of an object, or returns the default if it is missing or of another type.
 fn field<T: DeserializeOwned + Default>(object: &Value, name: &str) -> T {
     T::deserialize(&object[name]).unwrap_or_default()
 }
 
+/// Returns the options of an input that Ebb can read, and ignores the others. An invalid `onlyLeftovers` counts as `true`.
 fn readable_options(input: &Value) -> Options {
     let mut readable = Map::new();
     for option in RequestOption::ALL {

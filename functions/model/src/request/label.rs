@@ -19,6 +19,7 @@ const ROOM_OF_NAMES: usize = 4 * 1024;
 /// The names do not make an output larger than this, because a Cause has at most 32 KiB.
 const ROOM_OF_OUTPUT: usize = 28 * 1024;
 
+/// Says whether this is the ID that a run gives a leftover, such as `Orders@left-1a2b3c4d5e6f`.
 pub fn is_leftover(id: &str) -> bool {
     id.contains(LEFTOVER)
 }
@@ -38,7 +39,7 @@ pub fn is_argument(name: &str) -> bool {
     is_name(name) && !name.starts_with('-') && name.trim() == name
 }
 
-/// `Jobs` for `JobsDF1CC2D4`.
+/// Returns a logical ID without CDK's hash at its end: `Jobs` for `JobsDF1CC2D4`.
 fn without_hash(id: &str) -> &str {
     let Some((name, hash)) = id.split_at_checked(id.len().saturating_sub(HASH)) else { return id };
     let is_hash = hash.bytes().all(|c| matches!(c, b'0'..=b'9' | b'A'..=b'F'));
@@ -93,11 +94,13 @@ impl<'a> Named<'a> {
         self.has_name(stack, typed) || is_among(typed, &self.aliases(stack))
     }
 
-    /// The same without the aliases. An alias counts only if no resource has that name.
+    /// Says whether `typed` is one of its IDs, its paths or its name in AWS, without the aliases.
+    /// An alias counts only if no resource has that name.
     pub fn has_name(&self, stack: &str, typed: &str) -> bool {
         is_among(typed, &self.names(stack))
     }
 
+    /// Returns all its names apart from the aliases: the forms of its ID and of its construct path, and its name in AWS.
     fn names(&self, stack: &str) -> Vec<String> {
         let id = without_digits(self.id);
         let mut names = vec![self.id, id, short_id(stack, self.id), short_id(stack, id)];
@@ -120,6 +123,7 @@ impl<'a> Named<'a> {
     }
 }
 
+/// Says whether `typed` is one of the names, as it is or in its display-safe form. An empty text is none.
 fn is_among(typed: &str, names: &[String]) -> bool {
     !typed.is_empty() && names.iter().any(|name| name == typed || text::display(name) == typed)
 }
@@ -132,6 +136,7 @@ fn is_among(typed: &str, names: &[String]) -> bool {
 pub struct ShortNames(BTreeMap<String, String>);
 
 impl ShortNames {
+    /// Gives each resource its short name, unless another one answers to that, too.
     /// `all` must be all resources of the stack, or all its leftovers: among fewer, a name could be that of another one. Who has
     /// only the output of a run takes `RunOutput::short_names`.
     pub fn among<'a>(stack: &str, all: impl IntoIterator<Item = Named<'a>>) -> Self {
@@ -202,7 +207,7 @@ impl ShortNames {
         Self(names)
     }
 
-    /// Takes the logical ID and the name of each.
+    /// Keeps only the names that `is_kept` accepts. It takes the logical ID and the name of each.
     pub fn retain(&mut self, is_kept: impl Fn(&str, &str) -> bool) {
         self.0.retain(|id, name| is_kept(id, name));
     }

@@ -142,7 +142,8 @@ impl Request {
         Self::read(Input::parse(request, EXAMPLE)?, Some(requested_by))
     }
 
-    /// Who says that they have started this execution of the request.
+    /// Returns who says that they have started this execution of the request.
+    /// `None` if no one does, or if the input may be a copy, because neither an event, the command nor a sweep has started it.
     pub fn caller_in(&self, execution: &str) -> Option<String> {
         let is_first_hand = self.requested_by.is_some() || is_first_hand(execution, &self.stack);
         if is_first_hand { self.context.shown_caller() } else { None }
@@ -194,6 +195,8 @@ impl Request {
         Request::from_json(&input)
     }
 
+    /// Reads the fields of a request strictly, and checks each of them.
+    /// `requested_by` is the account of the event, if there is one.
     fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(InputKind::Teardown)?;
         let options: Options = input.part()?;
@@ -224,7 +227,8 @@ impl From<&StackRef> for Request {
     }
 }
 
-/// Nothing is deleted unless `confirm` repeats the `name` of what is to be deleted.
+/// Refuses a request unless it is a dry run or `confirm` repeats the `name` of what is to be deleted.
+/// The message calls that `noun`.
 pub fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, noun: &str) -> Result<()> {
     let what = match confirm {
         _ if dry_run => return Ok(()),

@@ -6,6 +6,7 @@ use crate::id::names::{account_of_role, check_prefix, is_bucket_name, is_region,
 use crate::request::input::require;
 use crate::{Result, Target};
 
+/// Refuses a request whose stack, region, bucket, prefix or role has an invalid form. It does not ask AWS.
 pub fn check_stack(
     stack: &str,
     region: Option<&str>,
@@ -21,7 +22,8 @@ pub fn check_stack(
     target.map_or(Ok(()), |target| check_target("target.", target))
 }
 
-/// The rest of a sentence that begins with the name, or with its field.
+/// Says what is wrong with a stack's name, or returns `None` if it is valid.
+/// The text is the rest of a sentence that begins with the name, or with its field.
 pub fn fault_of_stack_name(stack: &str) -> Option<String> {
     let in_aws = stack.replace('/', "-");
     if stack.contains('/') && !stack.split('/').any(str::is_empty) && is_stack_name(&in_aws) {
@@ -31,14 +33,15 @@ pub fn fault_of_stack_name(stack: &str) -> Option<String> {
     (!is_stack_name(stack)).then(|| format!("is not a stack's name: {rule}"))
 }
 
-/// Checks where states are. `parent` is the path of the object that has the fields, such as `accounts[0].`.
+/// Checks the form of the bucket and the prefix where states are.
+/// `parent` is the path of the object that has the fields, such as `accounts[0].`.
 pub fn check_location(parent: &str, bucket: Option<&str>, prefix: Option<&str>) -> Result<()> {
     let bucket_field = format_args!("{parent}bucket");
     require(bucket.is_none_or(is_bucket_name), bucket_field, "is not a bucket's name; leave it out for the default")?;
     prefix.map_or(Ok(()), |prefix| check_prefix(prefix).or_else(|what| require(false, format_args!("{parent}prefix"), what)))
 }
 
-/// Checks a role. `parent` is the path of the object that has the fields.
+/// Checks the form of a role's ARN and of its external ID. `parent` is the path of the object that has the fields.
 pub fn check_target(parent: &str, target: &Target) -> Result<()> {
     let role = "is not a role's ARN such as arn:aws:iam::123456789012:role/ebb-target";
     require(is_role_arn(&target.role_arn), format_args!("{parent}roleArn"), role)?;

@@ -18,6 +18,7 @@ pub enum OnlyLeftovers {
 }
 
 impl OnlyLeftovers {
+    /// Says whether the teardown takes a leftover that was left at this time.
     pub fn takes(self, left_at: Millis) -> bool {
         match self {
             OnlyLeftovers::All => true,
@@ -39,7 +40,7 @@ impl Run {
     }
 }
 
-/// The same for a request that may be invalid.
+/// Says whether a request, which may be invalid, is for leftovers: its `onlyLeftovers` is anything but `null` or `false`.
 pub fn is_of_leftovers(request: &Value) -> bool {
     !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false))
 }
@@ -53,6 +54,7 @@ impl Serialize for OnlyLeftovers {
     }
 }
 
+/// Reads `onlyLeftovers`: a boolean, or a time with its zone.
 /// `false` is the default, as for the other options. `null` is refused: a missing variable must not tear the stack itself down.
 pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<OnlyLeftovers>, D::Error> {
     match Value::deserialize(deserializer).map_err(|_| D::Error::custom(RULE))? {

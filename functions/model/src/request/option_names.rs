@@ -16,12 +16,14 @@ macro_rules! options {
             /// In the order in which a command has them.
             pub const ALL: &[RequestOption] = &[$(RequestOption::$name),*];
 
+            /// Returns the option's name in the JSON of a request, such as `deleteData`.
             pub const fn field(self) -> &'static str {
                 match self {
                     $(RequestOption::$name => $field,)*
                 }
             }
 
+            /// Returns the option's flag of `ebb`, such as `--delete-data`.
             pub const fn flag(self) -> &'static str {
                 match self {
                     $(RequestOption::$name => $flag,)*
@@ -71,6 +73,7 @@ impl RequestOption {
         Self::ALL.iter().copied().find(|option| option.field() == field)
     }
 
+    /// Says whether the parameter `DenyOptions` can forbid this option.
     pub(crate) fn can_be_denied(self) -> bool {
         Self::DENIABLE.contains(&self)
     }

@@ -59,6 +59,7 @@ pub struct Options {
 }
 
 impl Options {
+    /// Refuses options that do not go together, an invalid `resourceTimeout`, and a `lockWait` of more than a day.
     pub fn check(&self) -> Result<()> {
         let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
         require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
@@ -109,7 +110,7 @@ impl Options {
         self.given().filter_map(|(field, _)| RequestOption::from_field(&field)).collect()
     }
 
-    /// The same with their values, by their names in a request.
+    /// Lists the options that are not off with their values, by their names in a request.
     pub fn given(&self) -> impl Iterator<Item = (String, Value)> {
         json!(self).as_object().cloned().into_iter().flatten().filter(|(_, value)| *value != false && *value != 0)
     }

@@ -28,11 +28,13 @@ pub fn is_resource_id(id: &str) -> bool {
         && id.bytes().all(|c| c.is_ascii_graphic() && !b"\"\\".contains(&c))
 }
 
+/// Says whether a request can name a resource like this: by an ID, or by a display-safe text without `"` and `\`.
 /// The name of a construct can have spaces, and that of a log group begins with a slash.
 pub(super) fn is_name(name: &str) -> bool {
     is_resource_id(name) || !name.is_empty() && text::display(name) == name && !name.contains(['"', '\\'])
 }
 
+/// Refuses `retainResources` and `confirmResources` if they are too long, have an invalid name, or both name the same resource.
 pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Result<()> {
     for (field, ids) in [(RequestOption::RetainResources.field(), retain), (RequestOption::ConfirmResources.field(), confirm)] {
         require(ids.len() <= MAX_IDS, field, format_args!("must be a list of at most {MAX_IDS}"))?;
@@ -68,6 +70,7 @@ pub fn in_requests(names: &[String]) -> Vec<&[String]> {
     lists
 }
 
+/// Refuses a `goesWith` that is too long, or has anything but valid names of stacks that are not nested.
 /// `goesWith` names stacks, but it shares the room in a payload with the two lists.
 pub(super) fn check_goes_with(request: &Request) -> Result<()> {
     let Request { goes_with, retain_resources, confirm_resources, .. } = request;
@@ -84,6 +87,7 @@ pub(super) fn check_goes_with(request: &Request) -> Result<()> {
     check_room(goes_with, retain_resources, confirm_resources)
 }
 
+/// Refuses a request whose three lists have more bytes together than a payload has room for.
 pub(super) fn check_room(goes_with: &[String], retain: &[String], confirm: &[String]) -> Result<()> {
     let bytes: usize = goes_with.iter().chain(retain).chain(confirm).map(String::len).sum();
     let rule = format_args!("and the lists of resources have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer");

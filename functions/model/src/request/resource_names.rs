@@ -52,10 +52,12 @@ impl PossibleResource {
         self.has_id(stack, Field::Retain, id)
     }
 
+    /// Returns `stack/LogicalId` of the resource that has left this leftover, or `None` if it is no leftover.
     fn origin(&self) -> Option<&str> {
         self.leftover.as_ref().map(|names| names.origin.as_str())
     }
 
+    /// Says whether `typed` is its exact ID in this field.
     /// In `retainResources`, a logical ID means all that its resource has left. A confirmation is always for one leftover.
     fn has_id(&self, stack: &str, field: Field, typed: &str) -> bool {
         let origin = if field == Field::Retain { self.origin() } else { None };
@@ -63,16 +65,19 @@ impl PossibleResource {
         ids.any(|id| ResourceId::in_stack(stack, id) == ResourceId::in_stack(stack, typed))
     }
 
+    /// Returns what names it: once with its own ID, and for a leftover also with that of the resource that has left it.
     fn named(&self) -> Vec<Named<'_>> {
         let name_in_aws = self.leftover.as_ref().map(|names| names.in_aws.as_str());
         let ids = self.origin().into_iter().chain([self.id.as_str()]);
         ids.map(|id| Named { id, construct_path: self.construct_path.as_deref(), name_in_aws }).collect()
     }
 
+    /// Says whether `typed` is one of its IDs, its paths or its name in AWS. An alias does not count.
     fn has_name(&self, stack: &str, typed: &str) -> bool {
         self.named().iter().any(|named| named.has_name(stack, typed))
     }
 
+    /// Says whether `typed` is one of its names or aliases, such as its ID without CDK's hash.
     fn answers_to(&self, stack: &str, typed: &str) -> bool {
         self.named().iter().any(|named| named.answers_to(stack, typed))
     }
@@ -86,6 +91,7 @@ impl PossibleResource {
         (own_stack != stack && has_name).then_some(id)
     }
 
+    /// Describes it for a message: its ID, its type, and for a leftover its name in AWS.
     fn describe(&self, stack: &str) -> String {
         let in_aws = self.leftover.as_ref().map(|names| format!(" {}", names.in_aws)).unwrap_or_default();
         text::display(&format!("{} ({}{in_aws})", short_id(stack, &self.id), short_type(&self.resource_type)))
@@ -99,11 +105,13 @@ pub fn are_known(run: &Run, candidates: &[PossibleResource]) -> bool {
     run.retain_resources.iter().chain(&run.confirm_resources).all(is_known)
 }
 
-/// The run with exact IDs. A name that means no candidate stays as it is: the planner refuses it like any other unknown ID.
+/// Returns the run with exact IDs in `retainResources` and `confirmResources`, or refuses a name that is ambiguous.
+/// A name that means no candidate stays as it is: the planner refuses it like any other unknown ID.
 pub fn resolve(run: &Run, candidates: &[PossibleResource]) -> Result<Run> {
     resolve_typed_in(run, candidates, None)
 }
 
+/// Returns the run with exact IDs, as `resolve` does.
 /// An error names the `command` in which a person has typed the names, instead of the field of a request.
 pub fn resolve_typed_in(run: &Run, candidates: &[PossibleResource], command: Option<&str>) -> Result<Run> {
     // The work of `rejoined` is cubic in the number of names.
@@ -120,6 +128,7 @@ pub fn resolve_typed_in(run: &Run, candidates: &[PossibleResource], command: Opt
     Ok(Run { retain_resources, confirm_resources, ..run.clone() })
 }
 
+/// Joins the items that are parts of one name with commas, and repeats that name once for each part.
 /// A flag splits its value at commas. Items are one name again if a candidate has that name, unless each is a name by itself.
 fn rejoined(stack: &str, items: &[String], candidates: &[PossibleResource]) -> Vec<String> {
     let has_comma = |one: &&PossibleResource| one.construct_path.as_deref().is_some_and(|path| path.contains(','));
@@ -162,6 +171,7 @@ pub fn short_names(stack: &str, candidates: &[PossibleResource]) -> ShortNames {
     ShortNames::among(stack, candidates.iter().filter(|one| !one.is_settled).flat_map(PossibleResource::named))
 }
 
+/// Refuses a name in `retainResources` that means a resource which has left the state, if a plan now shows another one under it.
 /// Once `Jobs` is deleted, a plan shows `JobsDF1CC2D4` as `Jobs`. To retain the deleted one would delete what a person means to save.
 fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[PossibleResource]) -> Result<()> {
     if !meant_by(stack, typed, candidates).iter().any(|one| one.is_settled) {
@@ -180,6 +190,7 @@ fn refuse_inherited_name(stack: &str, typed: &str, candidates: &[PossibleResourc
     Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error })
 }
 
+/// Refuses a name in `confirmResources` that was that of an earlier leftover, and is now only an alias of another one.
 /// Once the leftover `Jobs` is deleted, `JobsDF1CC2D4` answers to `Jobs`. The same request must not confirm that one now. `earlier`
 /// are the leftovers that earlier runs have confirmed.
 pub fn refuse_inherited_confirmation(run: &Run, candidates: &[PossibleResource], earlier: &[PossibleResource]) -> Result<()> {
@@ -198,6 +209,7 @@ pub fn refuse_inherited_confirmation(run: &Run, candidates: &[PossibleResource],
     Ok(())
 }
 
+/// Returns the ID of the one candidate that `typed` means, or `typed` itself if it means none. It refuses an ambiguous name.
 fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[PossibleResource], command: Option<&str>) -> Result<String> {
     if field == Field::Retain {
         refuse_inherited_name(stack, typed, candidates)?;

@@ -39,16 +39,20 @@ impl ResourceTimeout {
         self.0.is_empty()
     }
 
-    /// The timeout of a resource that has `own` without this option.
+    /// Returns the timeout for the delete of a resource of this type, which is `own` if the option has no value for it.
+    /// A value for all types does not shorten that of a slow type.
     pub fn for_type(&self, resource_type: &str, own: Millis) -> Millis {
         self.chosen(resource_type, own, is_slow(resource_type, own))
     }
 
-    /// The same while AWS says that the resource is in use. Only that shows that a function has replicas of Lambda@Edge.
+    /// Returns the timeout while AWS says that the resource is in use, when any type with a long `own` timeout counts as slow.
+    /// Only that shows that a function has replicas of Lambda@Edge.
     pub fn while_in_use(&self, resource_type: &str, own: Millis) -> Millis {
         self.chosen(resource_type, own, is_slow(resource_type, own) || own > USUAL)
     }
 
+    /// Returns the last value for this type, or else for custom resources, or else for all types, or else `own`.
+    /// With `is_slow`, a value for all types gives at least `own`.
     fn chosen(&self, resource_type: &str, own: Millis, is_slow: bool) -> Millis {
         let given = |wanted: Option<&str>| {
             let mut last_first = self.0.iter().rev().filter_map(|value| TimeoutSetting::parse(value).ok());
@@ -79,6 +83,7 @@ impl ResourceTimeout {
         named.filter(|named| !matches(named)).map(warning).collect()
     }
 
+    /// Refuses more than 20 values, and any value that is malformed, out of range, or has a type in the wrong case.
     pub(super) fn check(&self) -> Result<()> {
         require(
             self.0.len() <= MAX_VALUES,
@@ -106,7 +111,7 @@ fn is_slow(resource_type: &str, own: Millis) -> bool {
 }
 
 impl<'a> TimeoutSetting<'a> {
-    /// The error is the rule that the value breaks.
+    /// Reads one value, such as `45m` or `AWS::RDS::DBCluster=2h`. The error is the rule that the value breaks.
     fn parse(value: &'a str) -> Result<Self, &'static str> {
         if value.len() > MAX_VALUE_BYTES {
             return Err("is too long. Give one duration in each value of a list");
@@ -125,6 +130,7 @@ impl<'a> TimeoutSetting<'a> {
         }
     }
 
+    /// Refuses a type that is a known one in another case.
     /// A type that Ebb does not know may be a new one. One that differs only in case from a known one would never match.
     fn check_spelling(&self) -> Result<(), String> {
         let Some(given) = self.resource_type.filter(|given| registry::find(given).is_none()) else { return Ok(()) };
@@ -135,6 +141,7 @@ impl<'a> TimeoutSetting<'a> {
     }
 }
 
+/// Says whether the name has the form of a resource type: `Vendor::Service::Resource` or `Custom::Name`.
 fn is_type(name: &str) -> bool {
     let is_made_of =
         |part: &str, also: &str| !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || also.contains(c));

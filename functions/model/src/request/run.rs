@@ -25,7 +25,8 @@ pub struct Target {
 }
 
 impl Target {
-    /// For texts that others read: says that the role needs an external id, but not which one.
+    /// Returns the role with a placeholder for its external ID.
+    /// A text that others read then says that it needs one, but not which.
     pub fn without_external_id(&self) -> Target {
         let external_id = self.external_id.as_ref().map(|_| "<the external id of the request>".to_owned());
         Target { external_id, ..self.clone() }
@@ -136,6 +137,7 @@ impl Run {
         self.confirms_id(ResourceId::new(&resource.stack, &resource.logical_id))
     }
 
+    /// Says whether `confirmResources` names the resource with this ID.
     pub fn confirms_id(&self, resource: ResourceId<'_>) -> bool {
         self.confirm_resources.iter().any(|id| ResourceId::in_stack(&self.stack, id) == resource)
     }
@@ -145,7 +147,7 @@ impl Run {
         !option.can_be_denied() || self.may_offer(option.field())
     }
 
-    /// The same for a field that an output or a record names.
+    /// Says whether the run's advice may name the option with this field, as an output or a record names it.
     pub fn may_offer(&self, option: &str) -> bool {
         self.denied_options.iter().all(|denied| denied != option)
     }
@@ -155,16 +157,20 @@ impl Run {
         if self.may_offer(option) { text } else { "" }
     }
 
-    /// The same request, which also retains these resources (`stack/LogicalId`). `None` if no request can name them all.
+    /// Returns the choice that adds these resources (`stack/LogicalId`) to `retainResources`, or `None` if it has them all.
+    /// `None` if no request can name them all.
     pub fn choice_to_retain<'a>(&self, effect: &str, ids: impl IntoIterator<Item = &'a str>) -> Option<Choice> {
         self.choice_to_name(effect, RequestOption::RetainResources.field(), &self.retain_resources, ids)
     }
 
-    /// The same for `confirmResources`. `None`, too, if Ebb's administrator forbids that.
+    /// Returns the choice that adds these resources to `confirmResources`.
+    /// `None` if it has them all, if no request can name them all, or if Ebb's administrator forbids that.
     pub fn choice_to_confirm<'a>(&self, effect: &str, ids: impl IntoIterator<Item = &'a str>) -> Option<Choice> {
         self.choice_to_name(effect, RequestOption::ConfirmResources.field(), &self.confirm_resources, ids)
     }
 
+    /// Returns the choice that adds the `ids` to the list `field`, which has `given` now.
+    /// `None` if none is new, if a request could not name them all, or if the field is forbidden.
     fn choice_to_name<'a>(
         &self,
         effect: &str,
@@ -208,6 +214,7 @@ impl Run {
         crate::FailState::new(&self.with_allowed_choices(run_error), summary(Some(self)))
     }
 
+    /// Returns the error without the choices that need an option which Ebb's administrator has forbidden.
     pub fn with_allowed_choices(&self, run_error: &RunError) -> RunError {
         let mut run_error = run_error.clone();
         run_error.choices.retain(|choice| choice.options().all(|option| self.may_offer(option)));
@@ -227,6 +234,7 @@ impl Run {
         self.options.skip_final_snapshot && (!is_owed || self.confirms_id(ResourceId::new(stack, &row.logical_id)))
     }
 
+    /// Says whether the run is that of this execution: its ARN, its lock owner, its start and its ID all match.
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {
         self.execution == execution_arn
             && self.owner == arn.owner()

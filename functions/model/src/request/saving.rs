@@ -88,7 +88,7 @@ impl Saving {
     /// In bytes of JSON. A run is in every payload, together with a wave and its results.
     pub const ROOM_IN_RUN: usize = 2048;
 
-    /// Nothing is saved, and no command would save it as it is named.
+    /// Returns the answer that nothing is saved, and that no command would save it as it is named.
     pub fn impossible(why: &str) -> Saving {
         Saving { problems: vec![text::brief(why, 400)], ..Saving::default() }
     }
@@ -98,6 +98,7 @@ impl Saving {
         !self.chosen.is_empty() && self.risks.is_empty() && self.unsaved.is_empty() && self.problems.is_empty()
     }
 
+    /// Cuts the lists to the room that they have in a run.
     #[must_use]
     pub fn for_run(self) -> Saving {
         self.within(Self::ROOM_IN_RUN)

@@ -20,7 +20,9 @@ pub type More = BTreeMap<String, usize>;
 
 /// A list that can lose its last entries.
 pub trait List {
+    /// Returns how many entries the list has.
     fn entries(&self) -> usize;
+    /// Keeps the first `entries` entries, and removes the rest.
     fn keep(&mut self, entries: usize);
 }
 

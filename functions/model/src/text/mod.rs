@@ -19,12 +19,13 @@ pub(crate) const UNRENDERABLE: &str = "<unrenderable>";
 /// Longest text that is displayed, in bytes.
 pub const MAX_TEXT: usize = 1024;
 
-/// Control characters, line and paragraph separators and bidirectional overrides become spaces; trimmed and cut at 1 KiB.
-/// A presigned URL loses its query.
+/// Returns a text that is safe to display: control characters, line and paragraph separators and bidirectional overrides become
+/// spaces, and it is trimmed and cut at 1 KiB. A presigned URL loses its query.
 pub fn display(text: &str) -> String {
     trimmed(&without_signatures(&text.replace(is_hostile, " ")), text)
 }
 
+/// Removes the query from each presigned URL in a text.
 /// Whoever has a presigned URL can use it. The id of a wait condition handle is one, and errors and handlers repeat them.
 fn without_signatures(text: &str) -> Cow<'_, str> {
     const SIGNED: [&str; 4] = ["X-Amz-Credential", "X-Amz-Security-Token", "Signature=", "AWSAccessKeyId="];
@@ -50,6 +51,7 @@ pub fn ascii(text: &str) -> String {
     trimmed(&text.replace(|c| !(' '..='~').contains(&c), ""), text)
 }
 
+/// Trims `safe` and cuts it at 1 KiB. It returns a placeholder if nothing is left of an `original` that was not empty.
 fn trimmed(safe: &str, original: &str) -> String {
     if safe.trim().is_empty() && !original.is_empty() { UNRENDERABLE.to_owned() } else { cut(safe.trim(), MAX_TEXT) }
 }
@@ -123,15 +125,17 @@ pub fn iso(at: Millis) -> String {
     instant(at).map_or_else(|| format!("{at}ms"), |instant| format!("{instant:.3}"))
 }
 
+/// Says whether it is a control character, a line or paragraph separator, or a bidirectional override.
 fn is_hostile(c: char) -> bool {
     matches!(c, '\u{0}'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
+/// Converts milliseconds since 1970 to a timestamp, or returns `None` if they are out of range.
 pub(crate) fn instant(at: Millis) -> Option<Timestamp> {
     Timestamp::from_millisecond(at.try_into().ok()?).ok()
 }
 
-/// `None` before 1970.
+/// Converts a timestamp to milliseconds since 1970, or returns `None` before 1970.
 pub(crate) fn millis(instant: Timestamp) -> Option<Millis> {
     instant.as_millisecond().try_into().ok()
 }
@@ -151,7 +155,7 @@ pub fn it_or_them(n: usize) -> &'static str {
     if n == 1 { "it" } else { "them" }
 }
 
-/// `1 resource`, `2 resources`.
+/// Writes a number with its noun: `1 resource`, `2 resources`.
 pub fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
 }

@@ -21,6 +21,7 @@ pub fn just_misses(pattern: &str, name: &str) -> bool {
         || texts.iter().all(|text| name.contains(text) || has_slip(&words, text))
 }
 
+/// Says whether `text` differs in at most one slip from a run of the `words`. A text of up to three letters never does.
 /// One slip counts, in whole words of the name. With two, `Prod*` would resemble `Prev-1`, and `Shop-qa-*` every `Shop-pr-…`.
 fn has_slip(words: &[String], text: &str) -> bool {
     let text = text.replace('-', "");
@@ -34,7 +35,7 @@ fn has_slip(words: &[String], text: &str) -> bool {
     false
 }
 
-/// `ProdDb-eu` has `prod`, `db` and `eu`.
+/// Splits a name at hyphens and capitals into words in lower case: `ProdDb-eu` has `prod`, `db` and `eu`.
 fn words(name: &str) -> Vec<String> {
     let mut spaced = String::new();
     for letter in name.chars() {

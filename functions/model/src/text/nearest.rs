@@ -17,6 +17,7 @@ pub fn nearest<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<
     alike.into_iter().map(|(_, other)| other).collect()
 }
 
+/// Returns each run of digits in a name.
 pub(super) fn numbers(name: &str) -> impl Iterator<Item = &str> {
     name.split(|c: char| !c.is_ascii_digit()).filter(|number| !number.is_empty())
 }

@@ -27,6 +27,7 @@ pub enum NoDuration {
     NotADuration,
 }
 
+/// Reads the lifetime in a tag, such as `72h` or `3 days`, as seconds. It may be at most 520 weeks.
 /// The unit `m` is refused, because people mean minutes as well as months by it. So are fractions and seconds: a stack with such a
 /// tag has never been due, and must not become due without a deployment.
 pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
@@ -37,6 +38,7 @@ pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
     in_range(written.millis / SECOND)
 }
 
+/// Returns the seconds if they are more than 0 and at most 520 weeks.
 fn in_range(seconds: u64) -> Result<u64, NoDuration> {
     if (1..=MAX).contains(&seconds) { Ok(seconds) } else { Err(NoDuration::OutOfRange) }
 }
@@ -51,17 +53,19 @@ impl From<Unreadable> for NoDuration {
     }
 }
 
-/// In the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
+/// Writes a length of time in the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
 pub fn in_words(seconds: u64) -> String {
     let units = [(WEEK, "week"), (DAY, "day"), (HOUR, "hour")];
     let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((MINUTE, "minute"));
     crate::text::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
 }
 
+/// Writes an age in seconds as whole minutes, such as `90min`. `None` becomes `0min`.
 pub fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / MINUTE))
 }
 
+/// Reads an age such as `1.5h` or `2 weeks` as seconds. It must be a whole number of minutes, and at most 520 weeks.
 pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     let age = String::deserialize(deserializer)?;
     let millis = match duration::millis(&age, Reading::LONG) {

@@ -24,7 +24,7 @@ impl Reading {
     /// For a time that is hours long at most.
     pub const SHORT: Reading = Reading { bare: None, m_is_minutes: true };
 
-    /// For a short time whose name says its unit.
+    /// Returns the reading for a short time whose name says its unit: a bare number has `unit`, and `m` means minutes.
     pub const fn with_unit(unit: Millis) -> Reading {
         Reading { bare: Some(unit), m_is_minutes: true }
     }
@@ -50,6 +50,7 @@ pub struct Written {
     pub has_fraction: bool,
 }
 
+/// Reads one number and its unit, such as `90s` or `1.5h`. `reading` says what a bare number and `m` mean.
 pub(crate) fn parse(text: &str, reading: Reading) -> Result<Written, Unreadable> {
     let text = text.trim();
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));

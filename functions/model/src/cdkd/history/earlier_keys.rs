@@ -18,6 +18,7 @@ use crate::cdkd::kms::alias_and_key;
 pub(super) struct Aliases(BTreeMap<String, BTreeSet<String>>);
 
 impl Aliases {
+    /// Notes the key that the row's alias points to. It ignores a row that is no KMS alias.
     pub(super) fn add(&mut self, row: &Row) {
         if let Some((alias, key)) = alias_and_key(row) {
             self.0.entry(alias.to_owned()).or_default().insert(key.to_owned());
@@ -53,13 +54,15 @@ impl Aliases {
 pub struct EarlierKeys(BTreeMap<String, BTreeSet<String>>);
 
 impl EarlierKeys {
+    /// Notes keys for this data. It ignores a row without a usable physical ID.
     pub fn add(&mut self, data: &Row, keys: impl IntoIterator<Item = String>) {
         if let Some(name) = name_of(data) {
             self.0.entry(name).or_default().extend(keys);
         }
     }
 
-    /// Without the keys that today's records show, and without the data that has no such record.
+    /// Returns the keys that the `recorded` data has had, without those that today's records show.
+    /// It leaves out other data, and resolves aliases: `today` has their present keys, and `ever` all keys that they have meant.
     pub(super) fn without_recorded(&self, recorded: &[Row], today: &Aliases, ever: &Aliases) -> EarlierKeys {
         let mut earlier = EarlierKeys::default();
         for data in recorded {
@@ -84,12 +87,14 @@ impl EarlierKeys {
         buckets
     }
 
+    /// Returns the IDs and aliases of the keys that are noted for this data.
     pub fn keys_for<'a>(&'a self, data: &Row) -> impl Iterator<Item = &'a str> + use<'a> {
         let keys = if self.0.is_empty() { None } else { name_of(data).and_then(|name| self.0.get(&name)) };
         keys.into_iter().flatten().map(String::as_str)
     }
 }
 
+/// Returns the type and the ID under which the keys of this data are stored, or `None` without a usable physical ID.
 fn name_of(data: &Row) -> Option<String> {
     let Name(resource_type, id) = Name::from_row(data)?;
     Some(format!("{resource_type} {id}"))

@@ -35,6 +35,7 @@ impl Line {
         (self.stack_name.clone(), self.logical_id.clone())
     }
 
+    /// Returns a row with only what the event tells: the type, the IDs, and which API has created the resource.
     fn row(&self) -> Row {
         let provisioned_by = if self.provisioned_by == "cc-api" { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk };
         Row { provisioned_by, physical_id: self.physical_id.clone(), ..bare_row(&self.logical_id, &self.resource_type, "") }
@@ -56,6 +57,7 @@ pub(super) fn runs_of_this_life(runs: &[PastRun], mut recorded: BTreeSet<Place>)
 }
 
 impl History {
+    /// Adds what the events of cdkd's `runs` tell, the oldest first: each resource, when it left its state, and each open create.
     pub(super) fn add_runs(&mut self, runs: &[PastRun]) {
         let mut current: BTreeMap<Place, Name> = BTreeMap::new();
         // A teardown has listed what it has left, and its events name nothing else.
@@ -95,6 +97,7 @@ impl History {
         }
     }
 
+    /// Notes the resource that an event names, and when it was last seen, unless a state records it today.
     fn add_event(&mut self, line: &Line, maker: Maker, is_of_unfinished_run: bool) {
         if ebb_catalog::is_custom_resource(&line.resource_type) {
             self.log_rows.add(&line.stack_name, &line.row(), line.at());
@@ -118,6 +121,7 @@ impl History {
         }
     }
 
+    /// Notes the creates that the run has begun and not ended, and forgets an earlier one where a create has now succeeded.
     fn add_begun(&mut self, run: &PastRun) {
         let mut open: BTreeMap<Place, &Line> = BTreeMap::new();
         for line in run.lines.iter().filter(|line| line.operation == "CREATE") {
@@ -141,6 +145,7 @@ impl History {
 }
 
 impl Unrecorded {
+    /// Updates which deployment has made the resource, after another event has named it.
     /// If several attempts fail, the first one has made it.
     fn note_maker(&mut self, new: Maker, name: &Name, endings: &[Ending]) {
         if new == Maker::Other || self.maker == Maker::Other {
@@ -154,6 +159,7 @@ impl Unrecorded {
         }
     }
 
+    /// Returns the first ending since the resource's last event that is about it, or `None` if no event says how it has left.
     fn ending<'a>(&self, name: &Name, endings: &'a [Ending]) -> Option<&'a Ending> {
         endings[self.endings_before..].iter().find(|ending| self.ends_with(name, ending))
     }
@@ -182,6 +188,7 @@ impl Unrecorded {
         }
     }
 
+    /// Says whether the ending can be that of this resource or of a nested stack around it, by its time, its place and its name.
     fn ends_with(&self, name: &Name, ending: &Ending) -> bool {
         // If it had left the state before, someone has taken it out, and the event is about another resource.
         let had_left = self.version.as_ref().is_some_and(|version| ending.at > version.next_at + CLOCKS_DIFFER);

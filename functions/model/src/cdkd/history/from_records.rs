@@ -18,6 +18,7 @@ pub struct OldVersion {
 }
 
 impl History {
+    /// Adds the records of an old version of a stack's state: candidates, keys, aliases and log groups. Add the oldest first.
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         self.add_rolled_back(stack, state, &RecordAt::Version(version.id.clone()));
         // The rows of a large state would not fit into memory together with those of today, so only one is parsed at a time.
@@ -64,11 +65,12 @@ impl History {
         }
     }
 
-    /// `state` is that of today.
+    /// Adds what cdkd's rollbacks have retained and listed in `orphans`. `state` is that of today.
     pub fn add_orphans(&mut self, stack: &str, state: &StateDoc) {
         self.add_rolled_back(stack, state, &RecordAt::Orphans);
     }
 
+    /// Adds the `orphans` of a state as retained candidates, unless a state records them today.
     /// cdkd copies an orphan into each later version. That is no sign of life, so only the time of its rollback counts.
     fn add_rolled_back(&mut self, stack: &str, state: &StateDoc, record_at: &RecordAt) {
         for (at, row) in state.rolled_back() {
@@ -93,6 +95,7 @@ impl History {
         }
     }
 
+    /// Adds what the finished operations of a rollback journal have made as candidates, unless a state records it today.
     pub fn add_journal(&mut self, stack: &str, journal: &Journal) {
         for (at, row) in journal.finished() {
             self.aliases.add(&row);
@@ -108,7 +111,7 @@ impl History {
         }
     }
 
-    /// A later record names what a create without a closing event has made.
+    /// Forgets an earlier create of this logical ID that has no closing event, because the record names what it has made.
     fn end_begun(&mut self, stack: &str, row: &Row, recorded_at: Millis) {
         self.begun
             .retain(|_, begun| begun.stack != stack || begun.row.logical_id != row.logical_id || begun.seen_at > recorded_at);
@@ -116,6 +119,7 @@ impl History {
 }
 
 impl Unrecorded {
+    /// Makes `row` the candidate's record, and notes where that is stored and that the resource was in a state at the time `at`.
     fn take_record(&mut self, stack: &str, row: &Row, record_at: RecordAt, at: Millis) {
         stack.clone_into(&mut self.stack);
         self.row = row.clone();
@@ -125,10 +129,12 @@ impl Unrecorded {
     }
 }
 
+/// Returns the records of what the journal's finished creates and replacements have made, if they have properties.
 pub fn records_in_journal(journal: &Journal) -> Vec<Row> {
     journal.finished().into_iter().map(|(_, row)| row).filter(|row| !row.properties.is_empty()).collect()
 }
 
+/// Returns all records of a state without their dependencies: its orphans, its doubtful resources and its rows.
 pub fn records_in_version(state: &StateDoc) -> impl Iterator<Item = Row> {
     state.rolled_back().into_iter().map(|(_, row)| as_record(row)).chain(in_use(state))
 }
@@ -139,12 +145,14 @@ fn in_use(state: &StateDoc) -> impl Iterator<Item = Row> {
     doubtful.chain(state.rows()).map(as_record)
 }
 
+/// Returns the row as a plain record under its logical ID in the template.
 /// It has no dependencies, because a logical ID can mean another resource today.
 fn as_record(row: Row) -> Row {
     Row { logical_id: row.template_id().to_owned(), dependencies: Vec::new(), remnant: None, ..row }
 }
 
-/// For data whose key may be masked or unresolved in its record. `kms_rows` are the keys and aliases of `state`.
+/// Returns the IDs of the keys on which a resource depends, also through an alias.
+/// It is for data whose key may be masked or unresolved in its record. `kms_rows` are the keys and aliases of `state`.
 fn keys_depended_on(logical_id: &str, state: &StateDoc, kms_rows: &[Row]) -> BTreeSet<String> {
     let dependencies = state.row(logical_id).map(|row| row.dependencies).unwrap_or_default();
     let mut keys = BTreeSet::new();

@@ -20,7 +20,7 @@ pub enum LastSeen {
 }
 
 impl LastSeen {
-    /// For people.
+    /// Says in words for people how the resource came to be in AWS without a state.
     pub fn why(self) -> &'static str {
         match self {
             LastSeen::InState => "the stack once had it, and no state records it now",
@@ -33,7 +33,8 @@ impl LastSeen {
         }
     }
 
-    /// The same if AWS has not said that it exists. cdkd's events do not tell a delete from a retention.
+    /// Returns the words for `why` if AWS has not said that the resource exists, or `None` if they need not change.
+    /// cdkd's events do not tell a delete from a retention.
     pub fn why_unverified(self) -> Option<&'static str> {
         match self {
             LastSeen::Removed => Some("a deployment removed it from the stack, and may have retained it"),

@@ -25,10 +25,12 @@ impl LogRows {
         self.groups_of.map(|groups_of| groups_of(row)).unwrap_or_default()
     }
 
+    /// Notes the log groups that a record of today tells of, so that no old record is stored only for them.
     pub(super) fn add_recorded(&mut self, row: &Row) {
         self.recorded.extend(self.groups(row));
     }
 
+    /// Stores an old record if it tells of a log group that today's records do not.
     pub(super) fn add(&mut self, stack: &str, row: &Row, seen_at: Millis) {
         let groups = self.groups(row);
         if groups.iter().any(|name| !self.recorded.contains(name)) {

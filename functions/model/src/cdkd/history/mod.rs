@@ -119,6 +119,7 @@ impl Unrecorded {
         }
     }
 
+    /// Says whether it may still be in AWS: it is a data store, its policy retains it, or a run that did not finish has left it.
     fn is_candidate(&self) -> bool {
         is_store(&self.row.resource_type) || self.is_retained || self.is_of_unfinished_run
     }
@@ -162,11 +163,13 @@ impl Name {
         Name(ebb_catalog::find(resource_type).same_as.unwrap_or(resource_type).to_owned(), folded(resource_type, physical_id))
     }
 
+    /// Returns the row's type and ID as AWS compares them, or `None` without a usable physical ID.
     fn from_row(row: &Row) -> Option<Name> {
         Some(Name::new(&row.resource_type, row.address().ok()?))
     }
 }
 
+/// Says whether the row stands for a resource in AWS, unlike a nested stack or a type that is only a record.
 /// A custom resource does not count, because its ID can be a secret, and only its handler knows what it stands for.
 fn is_in_aws(row: &Row) -> bool {
     !row.is_nested_stack()
@@ -198,6 +201,7 @@ pub struct History {
 }
 
 impl History {
+    /// Begins a history with what the states record and what the events of the stack's present life tell.
     /// `states` are those of today, by stack. `runs` are the oldest first.
     pub fn new(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun], log_groups_of: Option<LogGroupsOf>) -> History {
         let mut history = History { log_rows: LogRows::new(log_groups_of), ..History::default() };
@@ -228,6 +232,7 @@ impl History {
         history
     }
 
+    /// Returns the keys that today's data has had before, or that others have written with, and that its records do not show.
     pub fn earlier_keys(&self) -> EarlierKeys {
         self.named_keys.without_recorded(&self.recorded_data, &self.recorded_aliases, &self.aliases)
     }
@@ -237,6 +242,7 @@ impl History {
         self.named_keys.by_bucket(&self.aliases)
     }
 
+    /// Says whether today's states or the history name an S3 bucket with this name.
     pub fn has_had_bucket(&self, name: &str) -> bool {
         let name = Name::new(BUCKET, name);
         self.recorded.contains(&name) || self.seen.contains_key(&name)
@@ -290,7 +296,8 @@ impl History {
         candidates
     }
 
-    /// The name of a resource, unless it can be no candidate.
+    /// Returns the name of a resource that can be a candidate.
+    /// `None` if a state records it today, it has no usable ID, or it is no resource of its own in AWS.
     fn unrecorded_name(&self, row: &Row) -> Option<Name> {
         let name = Name::from_row(row).filter(|name| !self.recorded.contains(name))?;
         let is_recorded = identities(row, "").iter().any(|identity| self.recorded_identities.contains(identity));

@@ -24,6 +24,7 @@ pub enum PushEnd {
 }
 
 impl PushEnd {
+    /// Reads how a push has ended from its file of events.
     /// `None` if the events are those of another command, or are too damaged to name theirs.
     pub fn in_events(body: &[u8]) -> Option<PushEnd> {
         let run = PastRun::parse("", 0, body);

@@ -30,7 +30,7 @@ pub(super) struct Line {
 }
 
 impl Line {
-    /// 0 if the event has no time.
+    /// Returns the time of the event, or 0 if it has none.
     pub(super) fn at(&self) -> Millis {
         self.timestamp.parse().ok().and_then(crate::text::millis).unwrap_or(0)
     }
@@ -45,7 +45,7 @@ pub struct Period {
 }
 
 impl Period {
-    /// `time` is by a clock of AWS.
+    /// Says whether `time`, by a clock of AWS, lies in the period, give or take five seconds. `false` if its start is unknown.
     pub fn has(self, time: Millis) -> bool {
         self.from > 0 && self.from <= time + CLOCKS_DIFFER && time <= self.to + CLOCKS_DIFFER
     }
@@ -60,7 +60,7 @@ pub struct PastRun {
 }
 
 impl PastRun {
-    /// Like `cdkd events`, it skips a line that it cannot read.
+    /// Reads a run from its file of events. Like `cdkd events`, it skips a line that it cannot read.
     pub fn parse(id: &str, written_at: Millis, body: &[u8]) -> PastRun {
         let lines = body.split(|&byte| byte == b'\n').filter_map(|line| serde_json::from_slice(line).ok()).collect();
         PastRun { id: id.to_owned(), written_at, lines }
@@ -100,6 +100,7 @@ impl PastRun {
         self.lines.iter().any(|line| line.event_type == "RESOURCE_STARTED" && line.operation == "DELETE")
     }
 
+    /// Says whether it is a successful destroy that has really deleted the stack. For one of cdkd, the state must be gone, too.
     pub fn ends_life(&self, state: StateNow) -> bool {
         self.is_destroy() && self.has_succeeded() && has_destroyed(self.is_of_ebb(), self.lines.len() as u64, state)
     }
@@ -110,12 +111,13 @@ impl PastRun {
         is_rollback && (self.began_at()..=self.written_at + AFTER_LAST_EVENT).contains(&time)
     }
 
-    /// By the clock of S3.
+    /// Estimates when the run began by the clock of S3: the time of its file, minus the span of its events and S3's rounding.
     pub fn began_at(&self) -> Millis {
         let duration = self.last_event_at().saturating_sub(self.lines.first().map_or(0, Line::at));
         self.written_at.saturating_sub(duration + S3_ROUNDING)
     }
 
+    /// Returns the time of its last event by the clock of the computer that ran it, or 0 if that is unknown.
     pub fn last_event_at(&self) -> Millis {
         self.lines.last().map_or(0, Line::at)
     }
@@ -132,6 +134,7 @@ pub enum StateNow {
     MayExist,
 }
 
+/// Says whether a destroy that has recorded success has really deleted the stack.
 /// cdkd also records success if someone interrupts `cdkd destroy`, which leaves the state, or answers no to its question. The
 /// latter run has only its start and its end.
 fn has_destroyed(is_of_ebb: bool, events: u64, state: StateNow) -> bool {
@@ -150,8 +153,9 @@ pub fn end_of_last_life(index: &[u8], state: StateNow) -> Option<String> {
     None
 }
 
-/// The state of a stack whose first deployment has begun to create resources and has written none: no resources, and the time of its
-/// last event. `runs` are those of this life, the oldest first. Neither a teardown nor a command that waits for the lock changes it.
+/// Returns the state of a stack whose first deployment has begun to create resources and has written none: no resources, and the
+/// time of its last event. `None` for any other stack. `runs` are those of this life, the oldest first. Neither a teardown nor a
+/// command that waits for the lock changes it.
 pub fn empty_state(runs: &[PastRun], key: &StackKey) -> Option<String> {
     for run in runs.iter().rev() {
         // There was a state after it, so someone has removed that on purpose.

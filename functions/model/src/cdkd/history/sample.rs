@@ -31,6 +31,7 @@ pub struct Sample {
     pub bytes: u64,
 }
 
+/// Chooses the versions to read: first the peaks, then others at even distances.
 /// `versions` are the oldest first. Those of one state follow each other. The sample costs at most `most_bytes`.
 pub fn sample(versions: &[Sizes], most_bytes: u64) -> Sample {
     let mut peaks = Vec::new();

@@ -36,7 +36,8 @@ impl PastRun {
         creates.filter_map(|line| Some((line.resource_type.as_str(), line.physical_id.as_deref()?)))
     }
 
-    /// Empty if it has succeeded. The ID of a custom resource can be a secret, so those are left out.
+    /// Returns the creates that have succeeded or failed in this run, or none if the run itself has succeeded.
+    /// The ID of a custom resource can be a secret, so those are left out.
     pub fn tried_creates(&self) -> Vec<TriedCreate> {
         let mut creates = Vec::new();
         if self.has_succeeded() {
@@ -86,6 +87,7 @@ impl PastRun {
     }
 }
 
+/// Says whether the error of an event is AWS's answer that the name is taken.
 /// Each service has a code of its own, and DynamoDB's also has other causes. But all say "already exists" in the code or in the
 /// message. Without a code, the words are cdkd's own, unless they come from Cloud Control.
 fn says_name_is_taken(Line { error, provisioned_by, .. }: &Line) -> bool {

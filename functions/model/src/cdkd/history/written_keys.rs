@@ -51,6 +51,7 @@ impl EarlierKeys {
     }
 }
 
+/// Says whether a property of this name can name a bucket into which its resource writes, or the key for that.
 fn is_for_writing(property: &str) -> bool {
     !NOT_FOR_WRITING.iter().any(|start| property.starts_with(start))
 }
@@ -78,6 +79,7 @@ fn buckets_in<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
     }
 }
 
+/// Returns the bucket that the value of the property `name` names by its ARN, URL or name. An asset bucket does not count.
 fn bucket_in<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     let path = if text.starts_with("arn:") {
         Arn::parse(text).filter(|arn| arn.service == "s3")?.resource
@@ -89,6 +91,7 @@ fn bucket_in<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     path.split('/').next().filter(|name| is_name_of_bucket(name) && !is_of_assets(name))
 }
 
+/// Says whether this is the name of an asset bucket.
 /// Resources only read from the asset buckets of CDK and cdkd: `cdk-{qualifier}-assets-{account}-{region}` and
 /// `cdkd-assets-{account}-{region}`.
 fn is_of_assets(bucket: &str) -> bool {
@@ -97,7 +100,8 @@ fn is_of_assets(bucket: &str) -> bool {
     has_place && (start == "cdkd" || start.starts_with("cdk-"))
 }
 
-/// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html>, with the older rules of us-east-1.
+/// Says whether a bucket could have this name, by its characters and its least length.
+/// See <https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html>, with the older rules of us-east-1.
 fn is_name_of_bucket(name: &str) -> bool {
     name.len() >= 3 && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
 }

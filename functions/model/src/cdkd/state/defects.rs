@@ -6,6 +6,7 @@ use crate::{Result, RunError, RunResult, text};
 const CODE: &str = "STATE_RESOURCES_MALFORMED";
 const NAMED: usize = 6;
 
+/// Refuses a state as malformed if it has any defect, and names the first six.
 pub(super) fn refuse(defects: &[String]) -> Result<()> {
     if defects.is_empty() { Ok(()) } else { Err(unreadable(format!("{CODE}: {}", text::first(defects, NAMED, "; ")))) }
 }
@@ -15,6 +16,7 @@ pub(super) fn name(name: &str) -> String {
     format!("`{}`", text::brief(name, 120))
 }
 
+/// Returns the error `MalformedState` with this message.
 pub(super) fn unreadable(what: impl AsRef<str>) -> RunError {
     RunResult::MalformedState.because(what)
 }

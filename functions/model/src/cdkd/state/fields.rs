@@ -75,6 +75,7 @@ pub fn warn_of_unknown_fields<'a>(states: impl IntoIterator<Item = &'a StateDoc>
 }
 
 impl StateDoc {
+    /// Says whether the state has an unknown field with `protect` or `retain` in its name.
     /// Every new cdkd adds fields, so only these names refuse a stack. A field that is switched off or empty asks for nothing.
     pub(crate) fn has_unknown_protection(&self) -> bool {
         self.unknown_fields().iter().any(|field| {
@@ -83,6 +84,7 @@ impl StateDoc {
         })
     }
 
+    /// Returns the fields that Ebb does not know: of the stack, its resources, its superseded resources and its orphans.
     pub(super) fn unknown_fields(&self) -> Vec<UnknownField<'_>> {
         let stack_fields = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
         let mut unknown: Vec<UnknownField<'_>> =
@@ -107,6 +109,7 @@ impl StateDoc {
     }
 }
 
+/// Returns the fields of one resource or entry that are neither `known` nor Ebb's own. `place` says where the object stands.
 fn unknown_in<'a>(object: &'a RawValue, place: &'static str, known: &[&str], logical_id: &str) -> Vec<UnknownField<'a>> {
     let Ok(Pairs(fields)) = serde_json::from_str(object.get()) else { return Vec::new() };
     let resource = || {
@@ -118,6 +121,7 @@ fn unknown_in<'a>(object: &'a RawValue, place: &'static str, known: &[&str], log
     unknown.map(|(name, value)| UnknownField { place, name: name.to_string(), value, resource: resource() }).collect()
 }
 
+/// Says whether the field is among the `known` ones, or is one that Ebb itself writes.
 fn is_known(field: &str, known: &[&str]) -> bool {
     known.contains(&field) || field.starts_with(OWN)
 }

@@ -16,7 +16,8 @@ pub struct Location {
 }
 
 impl Location {
-    /// Of an ARN, the URL of a queue, or the URI of an ECR repository.
+    /// Reads the account and the region in an ARN, the URL of a queue, or the URI of an ECR repository.
+    /// `None` if it shows neither.
     fn parse(address: &str) -> Option<Location> {
         let (account, region) = Arn::parse(address).map(|arn| (arn.account, arn.region)).or_else(|| in_url(address))?;
         let account = is_account(account).then(|| account.to_owned());
@@ -24,12 +25,13 @@ impl Location {
         (account.is_some() || region.is_some()).then_some(Location { account, region })
     }
 
+    /// Says whether it has both this account and this region. A missing part does not match.
     pub fn is(&self, account: &str, region: &str) -> bool {
         self.account.as_deref() == Some(account) && self.region.as_deref() == Some(region)
     }
 }
 
-/// The account and the region.
+/// Returns the account and the region in the URL of a queue or the URI of an ECR repository.
 fn in_url(url: &str) -> Option<(&str, &str)> {
     let mut parts = url.split_once("://").map_or(url, |(_, rest)| rest).split('/');
     match parts.next()?.split('.').collect::<Vec<_>>()[..] {
@@ -57,7 +59,8 @@ pub(super) fn locations_in_members<'a>(
     found
 }
 
-/// `Arn`, or `TableArn` for a table. Not `KmsKeyArn`, and not `SourceTableArn`.
+/// Says whether a member of this name has the resource's own ARN or URL: `Arn`, or `TableArn` for a table.
+/// Not `KmsKeyArn`, and not `SourceTableArn`.
 fn is_own_name(resource_type: &str, name: &str) -> bool {
     let stem = ["Arn", "ARN", "Uri", "Url", "URL"].iter().find_map(|suffix| name.strip_suffix(suffix));
     stem.is_some_and(|stem| resource_type.to_ascii_lowercase().ends_with(&stem.to_ascii_lowercase()))
@@ -77,6 +80,7 @@ impl Row {
     }
 }
 
+/// Says whether an ARN or URL in the physical ID of this type is that of the resource itself.
 /// The id of a subscription begins with the ARN of its topic, and that of a policy or a grant can be the ARN of what it is for.
 fn is_id_own(resource_type: &str) -> bool {
     let is_of_other = matches!(ebb_catalog::find(resource_type).physical_id, PhysicalId::OfParent | PhysicalId::PolicyHolder);

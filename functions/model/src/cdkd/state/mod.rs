@@ -122,18 +122,22 @@ impl StateDoc {
         self.top.get("lastModified").and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 
+    /// Counts the resources and the remnants, but not the orphans.
     pub fn resource_count(&self) -> usize {
         self.resources.len() + self.remnants.rows.len()
     }
 
+    /// Says whether the state has no resource, no remnant and no orphan.
     pub fn is_empty(&self) -> bool {
         self.resource_count() == 0 && self.orphans.is_empty()
     }
 
+    /// Returns the logical IDs of the `resources` in the file's order, without the remnants.
     pub fn ids(&self) -> impl ExactSizeIterator<Item = &str> {
         self.resources.keys().map(String::as_str)
     }
 
+    /// Says whether a resource or a remnant has this ID.
     pub fn contains(&self, logical_id: &str) -> bool {
         self.resources.contains_key(logical_id) || self.remnants.rows.contains_key(logical_id)
     }
@@ -213,18 +217,20 @@ impl StateDoc {
         self.member("stackName")?.as_str().map(str::to_owned)
     }
 
+    /// Returns the parent that the state of a nested stack names, or `None` if it names none.
     pub fn parent(&self) -> Option<Parent> {
         let stack = self.member("parentStack").filter(|v| !v.is_null() && v.as_str() != Some(""))?;
         let logical_id = text::display_value(self.member("parentLogicalId").as_ref());
         Some(Parent { stack: text::display_value(Some(&stack)), logical_id })
     }
 
-    /// Whether it names the stack as its parent that the name of the nested stack `key` begins with.
+    /// Says whether its parent is the stack that the name of the nested stack `key` begins with, in the same region.
     pub fn names_parent_of(&self, key: &crate::StackKey) -> bool {
         let is = |name: &str, value: &str| self.member(name).is_some_and(|found| found == value);
         nesting::split_nested(&key.stack).is_some_and(|(parent, _)| is("parentStack", parent) && is("parentRegion", &key.region))
     }
 
+    /// Returns the value of a field at the top of the state, or `None` if it is missing. It does not work for `resources`.
     pub fn member(&self, name: &str) -> Option<Value> {
         self.top.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }

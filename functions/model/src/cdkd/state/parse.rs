@@ -29,18 +29,18 @@ enum Resources {
 }
 
 impl StateDoc {
-    /// A state of a schema that Ebb knows, which a teardown may change.
+    /// Reads and checks a state that a teardown may change. It refuses a schema that Ebb does not know.
     pub fn parse(body: &[u8], layout: Layout) -> Result<Self> {
         Self::parse_accepting(body, layout, Schemas::KNOWN)
     }
 
-    /// A state of one of these schemas, which a teardown may change.
+    /// Reads and checks a state that a teardown may change. It refuses a schema that is not among `schemas`.
     pub fn parse_accepting(body: &[u8], layout: Layout, schemas: Schemas) -> Result<Self> {
         let doc = Self::parse_to_read(body, layout)?;
         schemas.check(doc.newer_schema()).map(|()| doc)
     }
 
-    /// A state that is only compared or shown. It can be [too new](Self::too_new) for a change.
+    /// Reads and checks a state of any schema that is only compared or shown. It can be [too new](Self::too_new) for a change.
     pub fn parse_to_read(body: &[u8], layout: Layout) -> Result<Self> {
         size::check_one(body)?;
         let root = root(body)?;
@@ -49,14 +49,15 @@ impl StateDoc {
             .map_err(|defect| version::explain_defect(version, defect))
     }
 
-    /// An old version of a state, which Ebb never writes. A history has hundreds, so each resource is parsed only once, when it is
-    /// read. One that cannot be read is left out then.
+    /// Reads an old version of a state, which Ebb never writes.
+    /// A history has hundreds, so each resource is parsed only once, when it is read. One that cannot be read is left out then.
     pub fn parse_old_version(body: &[u8]) -> Result<Self> {
         size::check_one(body)?;
         let (_, root) = unmeasured_root(body)?;
         Self::from_members(body, &root, Layout::Regional, version::read(&root)?, Resources::Unchecked)
     }
 
+    /// Builds a state from the members of its root, or refuses it with its defects. `how` says whether each resource is checked.
     fn from_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>, how: Resources) -> Result<Self> {
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
@@ -98,6 +99,7 @@ pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
     Ok(reads(root.get("imports"), "exportName"))
 }
 
+/// Returns the members at the top of a state. It refuses a state that is no JSON object, too deep, or too large when indented.
 fn root(body: &[u8]) -> Result<Members<'_>> {
     let (json, members) = unmeasured_root(body)?;
     let shape = measure(json);
@@ -110,6 +112,7 @@ fn root(body: &[u8]) -> Result<Members<'_>> {
     Ok(members)
 }
 
+/// Returns the text of a state and the members at its top, without a check of its depth or of its size when indented.
 fn unmeasured_root(body: &[u8]) -> Result<(&str, Members<'_>)> {
     if body.len() > MAX_BYTES {
         return Err(unreadable(format!("the state is {} bytes; at most {MAX_BYTES} are read", body.len())));
@@ -127,7 +130,7 @@ fn unmeasured_root(body: &[u8]) -> Result<(&str, Members<'_>)> {
     Ok((json, members))
 }
 
-/// The members of a field that must be an object.
+/// Returns the members of a field that must be an object. `None` if it is missing, or is none, which also adds to `defects`.
 fn object<'a>(root: &Members<'a>, field: &str, defects: &mut Vec<String>) -> Option<Members<'a>> {
     let raw = root.get(field)?;
     let defect = |_| match text::kind(raw.get()) {
@@ -137,6 +140,7 @@ fn object<'a>(root: &Members<'a>, field: &str, defects: &mut Vec<String>) -> Opt
     Members::parse(raw.get()).map_err(defect).ok()
 }
 
+/// Returns the logical IDs in the field `orphans`, and adds what is wrong with its entries to `defects`.
 fn orphans(raw: Option<&RawValue>, defects: &mut Vec<String>) -> Vec<String> {
     let Some(raw) = raw else { return Vec::new() };
     if text::kind(raw.get()) != "an array" {
@@ -180,7 +184,8 @@ pub(super) fn elements(raw: &RawValue) -> Vec<&RawValue> {
     serde_json::from_str(raw.get()).unwrap_or_default()
 }
 
-/// Reads of other stacks. Invalid entries are ignored.
+/// Returns the entries of `imports` or `outputReads`, in which the member `name` says what is read from another stack.
+/// Invalid entries are ignored.
 pub(crate) fn reads(raw: Option<&RawValue>, name: &str) -> Vec<Import> {
     let entries = raw.map(elements).unwrap_or_default();
     let read = |entry: &RawValue| {

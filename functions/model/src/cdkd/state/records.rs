@@ -39,7 +39,8 @@ impl StateDoc {
         orphans.chain(self.doubtful().map(|doubtful| doubtful.row.clone())).filter(|row| !row.properties.is_empty()).collect()
     }
 
-    /// Those of them that hold data. They stay in AWS whatever a request says, and need their keys and passwords.
+    /// Returns the recorded orphans and doubtful resources that hold data.
+    /// They stay in AWS whatever a request says, and need their keys and passwords.
     pub fn orphaned_data(&self) -> Vec<Row> {
         self.recorded_orphans().into_iter().filter(Row::has_data).collect()
     }
@@ -51,7 +52,8 @@ impl Row {
         is_data(&self.resource_type)
     }
 
-    /// What Ebb has read of them, under names by which it finds that again.
+    /// Returns the keys and secrets that Ebb has read of the `observedProperties`, under names by which it finds them again.
+    /// `None` if there are none.
     fn observed_properties(&self) -> Option<Value> {
         let mut observed = Map::new();
         for (name, values) in [("KmsKeyIds", &self.observed_keys), ("Secrets", &self.observed_secrets)] {
@@ -62,7 +64,8 @@ impl Row {
         (!observed.is_empty()).then_some(Value::Object(observed))
     }
 
-    /// For a resource whose text is not among the `resources` of a state.
+    /// Writes the row in the form in which cdkd records a resource.
+    /// It is for one whose text is not among the `resources` of a state.
     pub fn to_record(&self) -> Value {
         let members = [
             ("resourceType", Some(json!(self.resource_type))),
@@ -81,7 +84,8 @@ impl Row {
 }
 
 impl Row {
-    /// Whether a choice to retain it outlasts the next deployment. People also save data by naming the nested stack that has it.
+    /// Says whether it is a data store or a nested stack, so that a choice to retain it outlasts the next deployment.
+    /// People also save data by naming the nested stack that has it.
     pub fn is_data_for_choices(&self) -> bool {
         is_store(&self.resource_type) || self.is_nested_stack()
     }

@@ -46,6 +46,7 @@ impl BodyRegion {
         serde_json::from_str(raw.get()).map_or(BodyRegion::Other { kind: text::kind(raw.get()), falsy }, BodyRegion::Text)
     }
 
+    /// Returns the region if the state has it as a text that is not empty.
     pub fn text(&self) -> Option<&str> {
         match self {
             BodyRegion::Text(text) if !text.is_empty() => Some(text),
@@ -53,6 +54,7 @@ impl BodyRegion {
         }
     }
 
+    /// Says whether a state without a region in its key belongs to `region`. One that names no region does.
     pub fn belongs_to(&self, region: &str) -> Belonging {
         match self {
             BodyRegion::Absent | BodyRegion::Other { falsy: true, .. } => Belonging::Ours,
@@ -62,6 +64,7 @@ impl BodyRegion {
         }
     }
 
+    /// Describes the value for a message about a region that does not match, without showing it.
     fn kind(&self) -> &'static str {
         match self {
             BodyRegion::Absent => "nothing",

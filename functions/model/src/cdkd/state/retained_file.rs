@@ -50,7 +50,8 @@ impl Default for RetainedFile {
 }
 
 impl RetainedFile {
-    /// `None` for a body that cdkd would not read. It must not be overwritten, because what it lists would be lost.
+    /// Reads `retained.json`, or returns `None` for a body that cdkd would not read.
+    /// It must not be overwritten, because what it lists would be lost.
     pub fn parse(body: &[u8]) -> Option<RetainedFile> {
         serde_json::from_slice::<RetainedFile>(body).ok().filter(|file| file.retained_version == VERSION)
     }

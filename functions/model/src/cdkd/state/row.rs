@@ -100,6 +100,7 @@ pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
 
 const NO_TEXT: &str = "has a name that is not valid text";
 
+/// Builds a row from the fields that `get` returns. The error names a field that is missing or has the wrong form.
 fn from_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -> Result<Row, String> {
     let must = |field: &str, what: &str| match get(field) {
         None => format!("`{field}` is missing"),
@@ -173,6 +174,7 @@ impl Row {
         self.deletion_policy.as_ref().is_some_and(|policy| policy == "Delete")
     }
 
+    /// Returns the `DeletionPolicy` that the state records, or the type's default if it records none.
     fn recorded_policy(&self) -> Policy {
         match self.deletion_policy.as_ref() {
             None if self.snapshots_by_default() => Policy::Snapshot,
@@ -188,12 +190,14 @@ impl Row {
         }
     }
 
+    /// Says whether the resource gets a final snapshot if it has no policy.
     /// The data of an instance in a cluster belongs to the cluster.
     fn snapshots_by_default(&self) -> bool {
         let member = self.resource_type == "AWS::RDS::DBInstance" && names_cluster(&self.properties);
         ebb_catalog::find(&self.resource_type).snapshot_by_default && !member
     }
 
+    /// Returns the physical ID with which a provider can call AWS, or why there is none: it is missing, masked or unreadable.
     pub fn address(&self) -> Result<&str, NoAddress> {
         match self.physical_id.as_deref() {
             _ if self.remnant.as_ref().is_some_and(|remnant| !remnant.is_readable) => Err(NoAddress::UNREADABLE),
@@ -260,11 +264,13 @@ impl Row {
     }
 }
 
+/// Returns the key and the value of a tag in the form `{Key, Value}` or `{key, value}`, or `None` without a key.
 fn pair(tag: &Value) -> Option<(&str, Option<&Value>)> {
     let key = tag.get("Key").or_else(|| tag.get("key"))?;
     Some((key.as_str()?, tag.get("Value").or_else(|| tag.get("value"))))
 }
 
+/// Returns a row with only a type and IDs: it has no properties, attributes, dependencies or policy.
 pub fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row {
     Row {
         logical_id: logical_id.to_owned(),

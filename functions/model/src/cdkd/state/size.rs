@@ -18,13 +18,15 @@ const FULL_MEMORY: usize = 1024;
 
 static MEMORY: OnceLock<usize> = OnceLock::new();
 
-/// For the start of a function that holds whole states. `var` reads its environment.
+/// Stores the function's memory size, which lowers the limits for states if it is below 1,024 MB.
+/// It is for the start of a function that holds whole states. `var` reads its environment.
 pub fn fit_into_memory(var: impl Fn(&str) -> Option<String>) {
     if let Some(megabytes) = var("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse().ok()) {
         MEMORY.get_or_init(|| FULL_MEMORY.min(megabytes));
     }
 }
 
+/// Returns the limit for the memory of this function, which is lower in proportion below 1,024 MB.
 fn scaled(limit: usize) -> usize {
     MEMORY.get().map_or(limit, |megabytes| limit * megabytes / FULL_MEMORY)
 }
@@ -34,16 +36,18 @@ pub fn max_bytes() -> usize {
     scaled(MAX_BYTES)
 }
 
-/// For an object that is refused by its length, before its body is read.
+/// Says in words that an object has too many bytes. It is for one that is refused by its length, before its body is read.
 pub fn too_large(bytes: u64) -> String {
     over(bytes, "bytes", MAX_BYTES)
 }
 
+/// Says in words that `size` is more than Ebb reads, and names `FunctionMemory` if more memory would help.
 pub(super) fn over(size: u64, unit: &str, limit: usize) -> String {
     let why = format!("it has {size} {unit}, and Ebb reads at most {}", scaled(limit));
     if size > limit as u64 { why } else { format!("{why}. With the parameter FunctionMemory={FULL_MEMORY}, it reads {limit}") }
 }
 
+/// Refuses a state that has too many bytes or JSON values.
 pub(super) fn check_one(body: &[u8]) -> Result<()> {
     excess(&[body])
         .map_or(Ok(()), |why| Err(unreadable(format!("the state is too large: {why}. {ONE_STACK} can delete the stack"))))
@@ -55,6 +59,7 @@ pub fn check_together(bodies: &[&[u8]]) -> Result<()> {
     Err(crate::Refusal::TooLarge.because(format!("the stack is too large with its nested stacks: {why}")))
 }
 
+/// Returns why the bodies together have too many bytes or JSON values, or `None` if they fit.
 fn excess(bodies: &[&[u8]]) -> Option<String> {
     let bytes: usize = bodies.iter().map(|body| body.len()).sum();
     if bytes > max_bytes() {

@@ -31,6 +31,8 @@ impl StateDoc {
         self.with_members(ids, &[("deletionPolicy", json!("Retain")), (RETAINED_BY_REQUEST, json!(true))])
     }
 
+    /// Returns the state with the `members` set in the record of each of these resources.
+    /// A remnant is marked as retained instead.
     fn with_members<'a>(&self, ids: impl Iterator<Item = &'a str>, members: &[(&str, Value)]) -> Cow<'_, StateDoc> {
         let mut state = Cow::Borrowed(self);
         for id in ids {
@@ -100,6 +102,7 @@ impl StateDoc {
     }
 }
 
+/// Returns the JSON object `row` with the `new` members added or replaced. The others keep their text.
 pub(super) fn row_with(row: &RawValue, new: &[(&str, Value)]) -> Result<Box<RawValue>, serde_json::Error> {
     let mut members = Members::parse(row.get())?.to_owned();
     for (name, value) in new {

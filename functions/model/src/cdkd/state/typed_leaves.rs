@@ -17,12 +17,14 @@ pub enum Step<'a> {
 pub struct TypedLeaves(Vec<Vec<Value>>);
 
 impl TypedLeaves {
-    /// `None` unless the text is a list of lists of keys and indexes. cdkd, too, takes any other value for a missing one.
+    /// Reads the positions, or returns `None` unless the text is a list of lists of keys and indexes.
+    /// cdkd, too, takes any other value for a missing one.
     pub fn parse(json: &str) -> Option<Self> {
         let paths: Vec<Vec<Value>> = serde_json::from_str(json).ok()?;
         paths.iter().flatten().all(|step| step.is_string() || step.is_number()).then_some(TypedLeaves(paths))
     }
 
+    /// Says whether exactly this position is listed. A position inside a listed one does not count.
     pub fn contains(&self, path: &[Step<'_>]) -> bool {
         let is_step = |(recorded, step): (&Value, &Step<'_>)| match *step {
             Step::Key(key) => recorded == key,

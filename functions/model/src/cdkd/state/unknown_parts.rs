@@ -16,7 +16,8 @@ use super::{Layout, NEWEST_VERSION, Row, StateDoc, bare_row};
 const ABOUT_THE_STACK: [&str; 5] = ["imports", "outputReads", "region", "stackName", "version"];
 
 impl StateDoc {
-    /// One row for each unknown field, with that field as its property. It has no physical ID, so it is no resource of its own.
+    /// Returns one row for each unknown field, with that field as its property, but only for a state of a newer schema.
+    /// It has no physical ID, so it is no resource of its own.
     pub fn unknown_parts(&self) -> Vec<Row> {
         if self.newer_schema().is_none() {
             return Vec::new();
@@ -45,6 +46,7 @@ impl StateDoc {
     }
 }
 
+/// Returns a row without a physical ID that has the unknown field as its property, so that references in it are found.
 fn row_of(field: UnknownField<'_>) -> Row {
     let value = value_of(field.value);
     let mut properties = Map::new();

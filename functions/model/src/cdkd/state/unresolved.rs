@@ -40,8 +40,8 @@ struct Resolver<'a> {
 }
 
 impl Resolver<'_> {
-    /// A reference whose value the state does not tell stays as it is. With `takes_name`, a function's name can stand for its
-    /// ARN.
+    /// Replaces each reference in `value`, at any depth, by the value that the state records. A reference whose value the state
+    /// does not tell stays as it is. With `takes_name`, a function's name can stand for its ARN.
     fn resolve(&mut self, value: &mut Value, takes_name: bool) {
         match value {
             Value::Array(items) => items.iter_mut().for_each(|item| self.resolve(item, false)),
@@ -53,6 +53,8 @@ impl Resolver<'_> {
         }
     }
 
+    /// Returns what a `Ref`, `Fn::GetAtt` or `Fn::Join` stands for, and notes the resource that it names.
+    /// `None` for any other value, or if the state does not tell.
     fn value_of(&mut self, value: &Value, takes_name: bool) -> Option<Value> {
         let (function, argument) = value.as_object().filter(|members| members.len() == 1)?.iter().next()?;
         let (id, attribute) = match (function.as_str(), argument) {

@@ -37,6 +37,7 @@ impl Schemas {
     /// parameter says by now.
     pub const ALL: Schemas = Schemas { newest: u64::MAX };
 
+    /// Returns the schemas up to `version`, and at least those that Ebb knows.
     /// A lower number takes nothing away, so the parameter can stay as it is when an update knows that schema.
     pub fn up_to(version: u64) -> Schemas {
         Schemas { newest: version.max(NEWEST_VERSION) }
@@ -60,7 +61,8 @@ impl Schemas {
         }
     }
 
-    /// Why Ebb does not delete what has this schema, and what a person can do. `whose` is, for example, "its state".
+    /// Says why Ebb does not delete what has this schema, and what a person can do, or returns `None` if the schema is accepted.
+    /// `whose` is, for example, "its state".
     pub fn why_not(self, whose: &str, schema: Option<NewerSchema>) -> Option<String> {
         if self.check(schema).is_ok() {
             return None;
@@ -73,6 +75,7 @@ impl Schemas {
     }
 }
 
+/// Says in words what a person can do about a state of a newer schema.
 /// An older cdkd cannot read the state either, so pinning helps only the stacks that are deployed afterwards. It is one
 /// sentence, because `ebb list` prints the sentences that several stacks share apart from the others.
 fn ways_out(version: u64) -> String {
@@ -117,13 +120,13 @@ pub fn is_read_only(run_error: &RunError) -> bool {
     run_error.is(Refusal::ReadOnlyState)
 }
 
-/// Parsed from the text: 8.0 and 8e0 are no integers here.
+/// Returns the value if its text is a whole number that is not negative: 8.0 and 8e0 are no integers here.
 fn whole(raw: &RawValue) -> Option<u64> {
     raw.get().parse().ok()
 }
 
 impl StateDoc {
-    /// `None` if Ebb knows its schema.
+    /// Returns the state's schema if a newer cdkd wrote it, or `None` if Ebb knows its schema.
     pub fn newer_schema(&self) -> Option<NewerSchema> {
         let version = self.version.filter(|version| *version > NEWEST_VERSION)?;
         let oldest_reader = self.top.get("minReaderVersion").and_then(|raw| whole(raw));

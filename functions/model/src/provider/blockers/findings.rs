@@ -55,7 +55,7 @@ impl Finding {
         }
     }
 
-    /// The lower, the more a person has to know it.
+    /// Returns its place in the list: the lower, the more a person has to know it.
     fn rank(&self) -> u8 {
         match self.action {
             Action::Refuse(_) => 0,
@@ -80,6 +80,8 @@ pub struct Findings {
 }
 
 impl Findings {
+    /// Lists the blockers that need an action, the most important first.
+    /// It keeps ten, or up to 500 for what a delete leaves behind.
     pub(super) fn new(blockers: &[Blocker], permits: Permits) -> Self {
         let shown = |identity: &Identity| Identity { physical_id: text::display(&identity.physical_id), ..identity.clone() };
         let finding = |blocker: &Blocker| Finding {
@@ -100,7 +102,7 @@ impl Findings {
         self.listed.is_empty()
     }
 
-    /// Gives up the last one. Returns `false` if there is none.
+    /// Removes the last finding, and counts it in `more`. Returns `false` if there is none.
     pub fn shorten(&mut self) -> bool {
         let was_listed = self.listed.pop().is_some();
         self.more += usize::from(was_listed);
@@ -118,7 +120,8 @@ impl Findings {
         )))
     }
 
-    /// The resources that are still in AWS after the run. AWS does not delete a resource while something blocks it.
+    /// Returns the blockers with an identity that are still in AWS after the run, by whether their resource `is_deleted`.
+    /// AWS does not delete a resource while something blocks it.
     pub fn staying(&self, is_deleted: bool) -> impl Iterator<Item = (&Identity, &Finding)> {
         let stays = move |found: &&Finding| match found.action {
             Action::Leave => is_deleted,

@@ -47,7 +47,7 @@ impl Permits {
     }
 }
 
-/// The table.
+/// Returns what Ebb does about a blocker of this class, given what the request permits.
 pub fn action(class: Class, permits: Permits) -> Action {
     match class {
         Class::Own => Action::Nothing,
@@ -123,7 +123,8 @@ struct Refusal {
     message: String,
 }
 
-/// Of several reasons, the one against which an option helps least.
+/// Returns why the blockers refuse the delete, or `None` if none does.
+/// Of several reasons, it takes the one against which an option helps least.
 fn refusal(blockers: &[Blocker], permits: Permits) -> Option<Refusal> {
     let codes =
         [Code::StillNeeded, Code::NotEmpty, Code::SnapshotQuota, Code::HasRecoveryPoints, Code::Protected, Code::DataGuard];
@@ -135,6 +136,7 @@ fn refusal(blockers: &[Blocker], permits: Permits) -> Option<Refusal> {
     })
 }
 
+/// Names the first five blockers, and says how many more there are.
 fn names<'a>(blockers: impl Iterator<Item = &'a Blocker>) -> String {
     text::first(&Vec::from_iter(blockers.map(|blocker| blocker.name.clone())), NAMED, ", ")
 }

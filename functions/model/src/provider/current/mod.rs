@@ -26,31 +26,35 @@ pub struct Current {
 }
 
 impl Current {
+    /// Returns an answer that has only the time when AWS created the resource.
     pub fn created(at: Option<Millis>) -> Self {
         Current { created_at: at, ..Current::default() }
     }
 
+    /// Returns an answer with the time of creation and a unique ID, which the state records in `attribute`.
     pub fn unique(at: Option<Millis>, attribute: &'static str, id: &str) -> Self {
         Current { unique_id: Some((attribute, id.to_owned())), ..Current::created(at) }
     }
 
+    /// Returns an answer with the time of creation, and with the unique ID if the type has one.
     /// `id` is the value of the type's attribute in [`ebb_catalog::unique_ids`].
     pub fn identified(resource: &Resource, at: Option<Millis>, id: Option<&str>) -> Self {
         let attribute = ebb_catalog::unique_ids::attribute(&resource.resource_type);
         Current { unique_id: attribute.zip(id.map(str::to_owned)), ..Current::created(at) }
     }
 
-    /// For a type whose unique ID is its time of creation in whole seconds: `2026-11-21T03:04:05Z`.
+    /// Returns an answer for a type whose unique ID is its time of creation in whole seconds: `2026-11-21T03:04:05Z`.
     pub fn identified_by_time(resource: &Resource, at: Option<Millis>) -> Self {
         let id = at.map(|at| text::iso(at - at % 1000).replace(".000Z", "Z"));
         Current::identified(resource, at, id.as_deref())
     }
 
+    /// Returns an answer with the value of a setting in each place where it is set.
     pub fn setting(values: impl IntoIterator<Item = Value>) -> Self {
         Current { values: values.into_iter().collect(), ..Current::default() }
     }
 
-    /// Refuses a resource that is not the recorded one, unless the request confirms it.
+    /// Refuses a resource that was created again, or a changed setting of something that stays, unless the request confirms it.
     pub fn check(&self, resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
         if ctx.run.confirms(resource) {
             return Ok(());
@@ -83,7 +87,8 @@ impl Current {
         self.unique_id.as_ref().is_some_and(|(_, id)| !id.is_empty() && id == token)
     }
 
-    /// Refuses a resource that has another unique ID, or that AWS has created after `deployed_at`.
+    /// Refuses a resource that has another unique ID than the recorded one. If the IDs cannot be compared, it refuses one that
+    /// AWS has created after `deployed_at` and a margin. A `deployed_at` of 0 is unknown, and refuses nothing.
     pub fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
         let recorded = |(attribute, id): &(&str, String)| {
             let recorded = resource.attributes.get(*attribute)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))?;

@@ -31,6 +31,7 @@ enum Form {
 }
 
 impl Form {
+    /// Says whether both values are equal apart from what AWS may change in this form. A masked recorded text equals anything.
     fn is_same(self, recorded: &Value, current: &Value) -> bool {
         if let Some(recorded) = document(recorded) {
             return self.is_same(&recorded, current);
@@ -57,6 +58,7 @@ impl Form {
         }
     }
 
+    /// Says whether both lists have the same items in any order. A statement that `autoDeleteObjects` has added does not count.
     fn is_same_list(self, recorded: &[Value], current: &[Value]) -> bool {
         let is_recorded = |one: &Value| recorded.iter().any(|other| self.is_same(other, one));
         let others = || current.iter().filter(|one| !is_of_emptier(one));
@@ -66,6 +68,7 @@ impl Form {
             && recorded.iter().all(|one| current.iter().any(|other| self.is_same(one, other)))
     }
 
+    /// Says whether the member `name` has the same value in both objects, by IAM's rules for the members of a policy.
     fn is_same_member(self, name: &str, recorded: &Value, current: &Value) -> bool {
         match name {
             "Version" if recorded.is_null() && current == DEFAULT_VERSION => true,
@@ -87,7 +90,7 @@ impl Form {
     }
 }
 
-/// The policy in a text.
+/// Returns the JSON object in a text, such as a policy, or `None` for any other value.
 fn document(value: &Value) -> Option<Value> {
     serde_json::from_str(value.as_str().filter(|text| text.trim_start().starts_with('{'))?).ok()
 }
@@ -110,7 +113,7 @@ fn condition_keys(condition: &Value) -> BTreeSet<(&String, &String)> {
         .collect()
 }
 
-/// A missing value and `false` are the same.
+/// Returns a value as a text for a comparison. A missing value, `false` and an empty object are the same: the empty text.
 fn plain(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
@@ -120,8 +123,8 @@ fn plain(value: &Value) -> String {
     }
 }
 
-/// Route 53 shortens addresses, puts spaces between the quoted parts of a long text, and changes the case and the last dot of a
-/// name.
+/// Returns the value of a DNS record in one form for a comparison. Route 53 shortens addresses, puts spaces between the quoted
+/// parts of a long text, and changes the case and the last dot of a name.
 fn as_route_53_has_it(value: &str) -> String {
     match value.parse::<IpAddr>() {
         Ok(address) => address.to_string(),
@@ -130,6 +133,7 @@ fn as_route_53_has_it(value: &str) -> String {
     }
 }
 
+/// Says whether AWS may return `current` for the `recorded` principal.
 /// AWS returns an account as the ARN of its root, a role or a user in the case of its name, and a deleted one as its unique ID.
 /// An origin access identity, which is recorded as a canonical user, has a user's unique ID for its first minutes.
 fn is_same_principal(recorded: &str, current: &str) -> bool {

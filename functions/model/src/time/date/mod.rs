@@ -34,7 +34,7 @@ pub enum NoDate {
     NotADate,
 }
 
-/// The end of a day, in UTC unless a zone follows, or an instant with a zone.
+/// Reads a date, and returns the end of that day, in UTC unless a zone follows. A time needs a zone, and gives that instant.
 pub fn end_of(value: &str) -> Result<Millis, NoDate> {
     let value = value.trim();
     if age::seconds(value) != Err(NoDuration::NotADuration) {
@@ -80,6 +80,7 @@ fn split_zone(value: &str) -> Result<(&str, Option<Offset>), NoDate> {
     Ok((without_utc(local).unwrap_or(local), Some(offset)))
 }
 
+/// Splits a date without its zone into the day and the time, if it has one.
 /// The time begins with the digits before the first colon.
 fn split_time(local: &str) -> (&str, Option<&str>) {
     let Some(colon) = local.find(':') else { return (local, None) };
@@ -87,7 +88,7 @@ fn split_time(local: &str) -> (&str, Option<&str>) {
     (day.strip_suffix('t').unwrap_or(day), Some(local[day.len()..].trim_end()))
 }
 
-/// `18:00`, `18:00:00` or `18:00:00.5`.
+/// Reads a time of day: `18:00`, `18:00:00` or `18:00:00.5`.
 fn time_of(text: &str) -> Result<Time, NoDate> {
     if !text.bytes().all(|byte| byte.is_ascii_digit() || b":.".contains(&byte)) {
         return Err(NoDate::NotADate);
@@ -95,6 +96,7 @@ fn time_of(text: &str) -> Result<Time, NoDate> {
     ["%H:%M", "%H:%M:%S%.f"].into_iter().find_map(|format| Time::strptime(format, text).ok()).ok_or(NoDate::NoSuchDate)
 }
 
+/// Reads a day in any common order, and refuses one in which day and month could be swapped.
 /// A weekday may come first. It has to be the right one.
 fn day_of(text: &str) -> Result<Date, NoDate> {
     let parts: Vec<&str> = text.split([' ', ',', '.', '/', '-']).filter(|part| !part.is_empty()).collect();
@@ -130,10 +132,12 @@ fn is_year(part: &str) -> bool {
     part.len() == 4 && number::<u16>(part).is_some()
 }
 
+/// Reads a month's English name, at least three letters of it, or a number. It does not check the number's range.
 fn month_of(part: &str) -> Option<u8> {
     named(&MONTHS, part).or_else(|| number(part))
 }
 
+/// Reads the number of a day, which may end as in `1st` or `30th`.
 fn day_number(part: &str) -> Option<u8> {
     number(["st", "nd", "rd", "th"].into_iter().find_map(|ending| part.strip_suffix(ending)).unwrap_or(part))
 }
@@ -143,7 +147,7 @@ fn named(names: &[&str], part: &str) -> Option<u8> {
     (1..).zip(names).find_map(|(n, name)| (part.len() >= 3 && name.starts_with(part)).then_some(n))
 }
 
-/// `parse` alone takes a sign, too.
+/// Reads a number that has only digits. `parse` alone takes a sign, too.
 fn number<T: std::str::FromStr>(digits: &str) -> Option<T> {
     if digits.bytes().all(|byte| byte.is_ascii_digit()) { digits.parse().ok() } else { None }
 }

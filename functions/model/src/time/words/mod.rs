@@ -39,7 +39,7 @@ pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
     format!("{} at {:02}:{:02}{zone}", day_from(at_there.date(), now_there.date()), at_there.hour(), at_there.minute())
 }
 
-/// The same without the hour, in UTC: `tomorrow`, `Sat, 23 Jan`.
+/// Writes a day as people say it, in UTC: `tomorrow`, `Sat, 23 Jan`.
 pub fn day(at: Millis, now: Millis) -> String {
     local(at, 0).zip(local(now, 0)).map_or_else(|| text::iso(at), |(at, now)| day_from(at.date(), now.date()))
 }
@@ -49,6 +49,7 @@ fn local(at: Millis, offset: i32) -> Option<DateTime> {
     Some(Offset::from_seconds(offset.checked_mul(60)?).ok()?.to_datetime(text::instant(at)?))
 }
 
+/// Names a day as seen from `today`: `yesterday`, `today`, `tomorrow`, or its date, with the year only if that differs.
 fn day_from(day: Date, today: Date) -> String {
     match (day - today).get_days() {
         -1 => "yesterday".to_owned(),

@@ -99,7 +99,7 @@ impl Event {
         Event { result: Some(result), counts: Some(counts), error, ..Event::new(at, EventType::RunFinished, stack) }
     }
 
-    /// What happened to a resource; one of the `Resource…` types.
+    /// Returns the event that says what happened to a resource in its delete. `event_type` is one of the `Resource…` types.
     pub fn resource(at: Millis, event_type: EventType, stack: &str, logical_id: &str, resource_type: &str) -> Self {
         let [logical_id, resource_type] = [logical_id, resource_type].map(|name| Some(text::display(name)));
         Event { operation: Some("DELETE"), logical_id, resource_type, ..Event::new(at, event_type, stack) }
@@ -109,6 +109,7 @@ impl Event {
         Event { physical_id: Some(text::display(id)), ..self }
     }
 
+    /// Adds how many milliseconds the step took.
     pub fn took(self, ms: u64) -> Self {
         Event { duration_ms: Some(ms), ..self }
     }

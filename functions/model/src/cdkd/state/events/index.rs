@@ -58,6 +58,7 @@ pub fn failed_teardowns(index: &[u8]) -> Vec<String> {
     ebb_runs.filter_map(|run| run["runId"].as_str()).filter(|id| is_run_id(id)).map(str::to_owned).collect()
 }
 
+/// Returns the entry of a teardown for the index of events, in cdkd's form.
 fn entry(run: &RunEvents) -> Result<Box<RawValue>, serde_json::Error> {
     to_raw_value(&json!({
         "runId": run.run_id,

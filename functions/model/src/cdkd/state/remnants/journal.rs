@@ -70,12 +70,13 @@ pub enum KeptBy {
 }
 
 impl Journal {
-    /// `None` for a body that cdkd cannot read either.
+    /// Reads a rollback journal, or returns `None` for a body that cdkd cannot read either.
     pub fn parse(body: &[u8]) -> Option<Journal> {
         serde_json::from_slice::<Value>(body).ok().filter(|journal| journal["segments"].is_array()).map(Journal)
     }
 
-    /// Whether a teardown has to keep it up to date.
+    /// Says whether it has a failed create that has made a resource or still may, so that a teardown has to keep it up to date.
+    /// `false` for the journal of a newer cdkd.
     pub fn has_creates(&self) -> bool {
         !self.is_newer() && !self.creates().is_empty()
     }
@@ -171,8 +172,8 @@ impl Journal {
         after
     }
 
-    /// The journal with cdkd's own note that something else may own the resources of these creates. What shows that now may be
-    /// deleted before the next run.
+    /// Returns the journal with cdkd's own note that something else may own the resource, for each create that `is_doubtful`
+    /// chooses. What shows that now may be deleted before the next run.
     pub fn doubting(mut self, is_doubtful: impl Fn(&Row) -> bool) -> Journal {
         for segment in self.0["segments"].as_array_mut().into_iter().flatten() {
             let found = segment.clone();
@@ -210,11 +211,12 @@ impl Journal {
         format!("{:#}", self.0).into_bytes()
     }
 
+    /// Returns the journal's segments, the oldest first. Each has the operations of one deployment.
     fn segments(&self) -> &[Value] {
         list(&self.0["segments"])
     }
 
-    /// The newest first.
+    /// Returns the failed creates that have made a resource or still may, the newest first.
     fn creates(&self) -> Vec<Create<'_>> {
         let mut creates = Vec::new();
         for (segment, found) in self.segments().iter().enumerate() {
@@ -268,7 +270,7 @@ impl StateDoc {
     }
 }
 
-/// Why the resource of a create may not be the journal's any more.
+/// Returns why the resource of a create may not be the journal's any more, or `None` if nothing speaks against that.
 fn doubt(journal: &Journal, create: &Create<'_>, known: &[Row], orphans: &[Row]) -> Option<&'static str> {
     let Create { operation, row, .. } = create;
     let is_replaced = |current: &Row| {
@@ -296,7 +298,8 @@ fn doubt(journal: &Journal, create: &Create<'_>, known: &[Row], orphans: &[Row])
     }
 }
 
-/// `None` unless the operation has made a resource that no state has recorded, or still may.
+/// Returns the row of what a failed operation has made.
+/// `None` unless it has made a resource that no state has recorded, or still may.
 fn row_of(operation: &Value, segment: &Value) -> Option<Row> {
     let (name, resource_type) = (text_of(operation, "logicalId"), text_of(operation, "resourceType"));
     let properties = Value::Object(operation["attemptedProperties"].as_object().cloned().unwrap_or_default());
@@ -346,6 +349,7 @@ fn is_replacement(operation: &Value, create: &Value) -> bool {
         && create["replacedPhysicalId"].is_string()
 }
 
+/// Returns the items of an array, and none for any other value.
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }

@@ -75,10 +75,13 @@ impl Remnant {
         Remnant { origin, logical_id, recorded_at: None, proof: Proof::NotNeeded, owes_snapshot: false, is_readable: true }
     }
 
+    /// Returns the remnant with which a teardown deletes a leftover.
+    /// A resource that AWS created after `recorded_at` is another one.
     pub fn leftover(logical_id: &str, recorded_at: Millis, proof: Proof) -> Remnant {
         Remnant { recorded_at: Some(recorded_at), proof, ..Remnant::new(Origin::Leftover, logical_id) }
     }
 
+    /// Returns the ID of a leftover in a run, such as `Orders@left-1a2b3c4d5e6f`. The digits are a hash of `entry`.
     pub fn leftover_id(logical_id: &str, entry: &str) -> String {
         remnant_id(logical_id, "@left-", &[entry])
     }
@@ -115,6 +118,7 @@ impl Row {
         self.remnant.as_ref().map_or(&self.logical_id, |remnant| &remnant.logical_id)
     }
 
+    /// Returns where a remnant is recorded, or `None` for a resource that is among the `resources` of its state.
     pub fn origin(&self) -> Option<Origin> {
         self.remnant.as_ref().map(|remnant| remnant.origin)
     }
@@ -167,6 +171,7 @@ impl StateDoc {
         Some(json::member(self.resources.get(logical_id)?.get().as_bytes(), policy).unwrap_or_default())
     }
 
+    /// Adds the row to the remnants, unless it is a nested stack or the state already has its ID.
     fn add_remnant(&mut self, row: Row) {
         // A nested stack has no ID in AWS. Its own state is the record of its resources.
         if !row.is_nested_stack() && !self.contains(&row.logical_id) {
@@ -174,6 +179,7 @@ impl StateDoc {
         }
     }
 
+    /// Lists the row as an orphan that a teardown leaves, and `why`, unless it is nothing in AWS or its ID is already known.
     fn add_doubtful(&mut self, row: Row, why: &'static str) {
         let is_in_aws = !row.is_nested_stack() && ebb_catalog::find(&row.resource_type).method != ebb_catalog::Method::RecordOnly;
         if is_in_aws && !self.contains(&row.logical_id) && !self.remnants.doubtful.contains_key(&row.logical_id) {
@@ -191,23 +197,26 @@ impl StateDoc {
         }
     }
 
-    /// The members of the root as texts, without the remnants in `deleted`.
+    /// Removes the remnants in `deleted` from `top`, which has the members of the state's root as texts.
     pub(super) fn trim_remnants(&self, top: &mut IndexMap<&str, String>, deleted: &BTreeSet<&str>) {
         self.trim_superseded(top, deleted);
         receiver::trim(top, deleted);
     }
 }
 
-/// `Queue@replaced-1a2b3c4d5e6f`. It does not change when other entries go, and no template has such a logical ID.
+/// Makes the ID of a remnant from its logical ID, the `mark` and a hash of `resource`: `Queue@replaced-1a2b3c4d5e6f`.
+/// It does not change when other entries go, and no template has such a logical ID.
 fn remnant_id(logical_id: &str, mark: &str, resource: &[&str]) -> String {
     let name: String = logical_id.chars().filter(char::is_ascii_alphanumeric).take(200).collect();
     format!("{name}{mark}{}", &text::digest(resource.join("\n").as_bytes())[..12])
 }
 
+/// Returns the text of a member, or an empty one if it is missing or no text.
 fn text_of<'a>(object: &'a Value, name: &str) -> &'a str {
     object[name].as_str().unwrap_or_default()
 }
 
+/// Parses the JSON text, and returns `null` if that fails.
 pub(super) fn value_of(raw: &RawValue) -> Value {
     serde_json::from_str(raw.get()).unwrap_or_default()
 }

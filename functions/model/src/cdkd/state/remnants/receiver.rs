@@ -15,6 +15,7 @@ const RETAINED: &str = "ebbRetainedSignalReceiver";
 const ID: &str = "SignalReceiver@cdkd";
 
 impl StateDoc {
+    /// Adds the signal receiver as a remnant, if the state names one.
     pub(super) fn add_receiver(&mut self) {
         let Some(stack_id) = self.member(FIELD).filter(|id| !id.is_null()) else { return };
         let mut resource = json!({"resourceType": ebb_catalog::SIGNAL_RECEIVER, "physicalId": stack_id, "properties": {}});
@@ -24,11 +25,13 @@ impl StateDoc {
         self.add_remnant(Remnant::new(Origin::SignalReceiver, ID).into_row(ID, &resource));
     }
 
+    /// Writes into the state that the signal receiver is retained.
     pub(super) fn retain_receiver(&mut self) {
         self.top.extend(to_raw_value(&true).map(|yes| (RETAINED.to_owned(), yes)));
     }
 }
 
+/// Removes the signal receiver from the members of the state's root if it is among the `deleted`.
 pub(super) fn trim(top: &mut IndexMap<&str, String>, deleted: &BTreeSet<&str>) {
     if deleted.contains(ID) {
         top.shift_remove(FIELD);

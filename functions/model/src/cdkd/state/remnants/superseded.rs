@@ -17,6 +17,8 @@ const DOUBTFUL: &str = "ebbDoubtful";
 const POLICY: &str = "updateReplacePolicy";
 
 impl StateDoc {
+    /// Adds each entry of `supersededResources` as a remnant.
+    /// One that is a current resource again is only noted, and one that has or had the ID of a current resource becomes doubtful.
     pub(super) fn add_superseded(&mut self) {
         let read = |entry: &RawValue| (row_of(entry), value_of(entry)[DOUBTFUL] == true);
         let rows: Vec<(Row, bool)> = self.superseded_entries().into_iter().map(read).collect();
@@ -41,12 +43,14 @@ impl StateDoc {
         }
     }
 
-    /// A field that is no list counts as one entry, because it may name a resource.
+    /// Returns the entries of `supersededResources`. A field that is no list counts as one entry, because it may name a resource.
     fn superseded_entries(&self) -> Vec<&RawValue> {
         let Some(field) = self.top.get(FIELD).filter(|field| field.get() != "null") else { return Vec::new() };
         serde_json::from_str(field.get()).unwrap_or_else(|_| vec![&**field])
     }
 
+    /// Sets the policy `Retain` in the entry of the old copy `id`.
+    /// With `by_request`, it also notes that a request has asked for it.
     pub(super) fn retain_superseded(&mut self, id: &str, by_request: bool) {
         let marks = [(POLICY, json!("Retain")), (RETAINED_BY_REQUEST, json!(true))];
         let marks = if by_request { &marks[..] } else { &marks[..1] };
@@ -58,6 +62,7 @@ impl StateDoc {
         self.top.extend(to_raw_value(&entries).map(|entries| (FIELD.to_owned(), entries)));
     }
 
+    /// Removes the deleted and the taken-back old copies from `supersededResources` in `top`, and marks the doubtful ones.
     /// cdkd leaves the field out when it has no entry.
     pub(super) fn trim_superseded(&self, top: &mut IndexMap<&str, String>, deleted: &BTreeSet<&str>) {
         let all = self.superseded_entries();
@@ -76,6 +81,7 @@ impl StateDoc {
     }
 }
 
+/// Turns an entry of `supersededResources` into the row of a remnant, with the policy of its replacement.
 fn row_of(raw: &RawValue) -> Row {
     let entry = value_of(raw);
     let logical_id = entry["logicalId"].as_str();
