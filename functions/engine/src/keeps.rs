@@ -39,6 +39,7 @@ impl Kept {
         Kept::read(body).ok()
     }
 
+    /// Parses and checks the object of a keep.
     /// People write these objects for stacks of other accounts. The error says what is wrong with one.
     fn read(body: &[u8]) -> Result<Kept, &'static str> {
         let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body);
@@ -56,6 +57,7 @@ impl Kept {
         Ok(Kept { version: VERSION, until, who: typed.who, why: typed.why, at })
     }
 
+    /// Says whether the stack is still kept at `now`.
     pub fn holds(&self, now: Millis) -> bool {
         now < self.until
     }
@@ -66,6 +68,7 @@ impl Kept {
     }
 }
 
+/// Returns `until`, or a millisecond less if it is midnight in UTC.
 /// A keep through 11 January expires at midnight. "Until 12 January" would read as one more day, so it is shown as 23:59.
 fn last_minute(until: Millis) -> Millis {
     if until.is_multiple_of(DAY) { until.saturating_sub(1) } else { until }
@@ -98,7 +101,7 @@ pub fn refuse_kept(key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
     refuse_kept_by(&key.kept(), key, body, now)
 }
 
-/// The same for any object that [`is_meant_for`] the stack.
+/// Refuses a teardown if `object`, which may be any that [`is_meant_for`] the stack, still keeps it or cannot be read.
 pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
     let stack = text::brief(&key.stack, 255);
     let is_usual = object == key.kept();

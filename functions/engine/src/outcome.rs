@@ -179,6 +179,7 @@ impl RunOutput {
         }
     }
 
+    /// Returns the error that this output reports. Its `was_deleted` is always `false`.
     pub fn into_error(self) -> RunError {
         let RunOutput {
             result: run_result,
@@ -296,6 +297,7 @@ pub struct LeftResource {
     pub next_step: Option<String>,
 }
 
+/// Returns a hint at the protect tag if the advice for one of these resources is that for a denied delete, or else `None`.
 /// For a screen that has no room for the next step of each resource. A protection that has worked looks like a missing permission.
 pub fn hint_at_protect_tag(left: &[LeftResource]) -> Option<&'static str> {
     let denials = [Code::Denied.advice(), Some(Remedy::Allow(Policy::RoleDenies).advice())];

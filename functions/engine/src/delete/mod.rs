@@ -54,6 +54,8 @@ struct Call<'a> {
 }
 
 impl Call<'_> {
+    /// Checks the options, compares the resource with its record, and makes the next call of its delete. A changed setting is
+    /// skipped, and an error that can pass becomes progress.
     async fn try_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
         let Call { ctx, .. } = self;
         // Once AWS has the request, the delete continues whatever Ebb says.
@@ -76,6 +78,8 @@ impl Call<'_> {
         }
     }
 
+    /// Switches the deletion protection off if the request allows that, and calls the delete once it is off. Without the right to
+    /// switch it off, it still tries the delete.
     async fn unprotect_and_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
         let Call { provider, resource, ctx } = self;
         match self.remove_protection(next).await {
@@ -162,7 +166,8 @@ impl Call<'_> {
     }
 }
 
-/// AWS may refuse a delete for a protection that was switched off a moment ago.
+/// Turns a refusal for deletion protection into an error to retry, if the run has switched that protection off less than
+/// `SETTLES` ago. AWS may refuse a delete for a protection that was switched off a moment ago.
 fn after_removal(error: DeleteError, next: &CallbackContext, now: Millis) -> DeleteError {
     let settles = |at: Millis| Duration::from_millis(now.saturating_sub(at)) < SETTLES;
     match next.protection {
@@ -283,6 +288,7 @@ pub(super) fn not_checked(reason: &Reason, message: &str) -> Preflight {
 /// Only the cause: the advice of its code has the fix.
 const PROTECTION_IS_ON: &str = "deletion protection is on";
 
+/// Says whether the type has a deletion protection, according to the catalog or the registry.
 pub(super) fn can_be_protected(resource_type: &str) -> bool {
     ebb_catalog::find(resource_type).guard == Some(Guard::DeletionProtection) || registry::can_be_protected(resource_type)
 }

@@ -3,6 +3,7 @@
 use ebb_catalog::delete_options;
 use ebb_model::{Code, Context, DeleteError, Resource};
 
+/// Fails if a property of the resource preserves something that a delete would destroy, unless what contains it is deleted, too.
 pub(super) fn check(resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
     // What an add-on leaves in its cluster is deleted with the cluster.
     if ctx.whole_goes {

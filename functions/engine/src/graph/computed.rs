@@ -10,6 +10,8 @@ use serde_json::Value;
 use super::references::{Reference, ResourcesByName, at, read, walk};
 use super::{Edge, Index, Node, StackNodes};
 
+/// Returns the edges that follow from properties: those of composite alarms, users of roles, custom resources and bucket
+/// emptiers.
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
@@ -40,10 +42,12 @@ impl<'a> Scope<'a> {
         scope
     }
 
+    /// Indexes the stack's resources of this type by their whole physical IDs.
     fn names(&self, resource_type: &'static str) -> ResourcesByName<'a> {
         ResourcesByName::new(self.nodes, self.stack, resource_type, |id| id)
     }
 
+    /// Returns the references at a dotted path in the properties of `node`.
     fn at(&self, node: usize, path: &str) -> Vec<Reference<'a>> {
         at(&self.nodes[node].row.properties, path)
     }
@@ -70,11 +74,13 @@ impl<'a> Scope<'a> {
         found
     }
 
+    /// Returns the role of this stack that the reference names, or `None` if it names something else.
     fn role_of(&self, reference: &Reference<'_>) -> Option<usize> {
         let is_other_arn = matches!(reference, Reference::Id(id) if id.contains(':') && !id.contains(":role/"));
         if is_other_arn { None } else { self.roles.find(reference) }
     }
 
+    /// Adds an edge from each composite alarm to its alarms.
     /// A composite alarm is deleted before every alarm that its rule names. Only the text of the rule links them.
     fn composite_alarms(&self, edges: &mut Vec<Edge>) {
         let mut alarms: HashMap<&str, usize> = HashMap::new();
@@ -90,6 +96,7 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// Adds edges from each resource outside IAM to the policies of its roles.
     /// A resource that uses a role is deleted before the role's policies: a function without its policy fails while it works.
     fn role_users(&self, edges: &mut Vec<Edge>) {
         if self.policies.is_empty() {
@@ -102,6 +109,7 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// Returns the stack's inline and managed policies that are attached to `role`.
     pub(super) fn policies_of(&self, role: usize) -> impl Iterator<Item = usize> {
         self.policies.get(&role).into_iter().flatten().copied()
     }
@@ -117,6 +125,7 @@ impl<'a> Scope<'a> {
         used
     }
 
+    /// Adds edges from each custom resource to what its handler needs.
     /// A custom resource is deleted before its handler, the handler's role, policies and permissions, and, when the handler is
     /// in a VPC, before the network of that VPC. If the service token is a topic, its subscriptions name the handlers.
     fn custom_resources(&self, edges: &mut Vec<Edge>) {
@@ -162,7 +171,8 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The NAT gateways, routes with their associations, gateway attachments and endpoints of the stack. A handler in a VPC answers through them.
+    /// Adds edges from `custom` to the stack's NAT gateways, routes with their associations, gateway attachments and endpoints,
+    /// if its handler is in a VPC. Such a handler answers through them.
     fn handler_network(&self, custom: usize, handler: usize, edges: &mut Vec<Edge>) {
         let network = [
             "AWS::EC2::NatGateway",
@@ -176,7 +186,8 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The custom resource that empties a bucket is deleted before the bucket and before the bucket policy that gives it access.
+    /// Adds edges so that the custom resource that empties a bucket is deleted before the bucket and before the bucket policy
+    /// that gives it access.
     fn bucket_emptiers(&self, edges: &mut Vec<Edge>) {
         let emptiers = self.stack.rows_with_type("Custom::S3AutoDeleteObjects");
         if emptiers.is_empty() {
@@ -211,6 +222,7 @@ fn name_in(id: &str) -> &str {
     function.map_or(id.rsplit('/').next(), |(_, function)| function.split(':').next()).unwrap_or(id)
 }
 
+/// Returns the name in an alarm's ARN, or the text itself if it is no such ARN.
 fn alarm_name(text: &str) -> &str {
     text.split_once(":alarm:").map_or(text, |(_, name)| name)
 }

@@ -24,6 +24,7 @@ pub(super) struct ExecutionRoles {
 }
 
 impl ExecutionRoles {
+    /// Finds the subnets and security groups to delete and, if there are any, the roles and policies that have to await them.
     pub(super) fn new(nodes: &[Node], index: &Index) -> Self {
         let places = Vec::from_iter((0..nodes.len()).filter(|&n| nodes[n].can_hold_interfaces() && nodes[n].fate.is_deleted()));
         if places.is_empty() {
@@ -51,6 +52,7 @@ impl ExecutionRoles {
             && !may_name(&nodes[earlier].row.properties, &nodes[later].row)
     }
 
+    /// Returns an edge from every subnet and security group to every role and policy that awaits them.
     pub(super) fn edges(&self) -> Vec<Edge> {
         self.rights.iter().flat_map(|&right| self.places.iter().map(move |&place| (place, right))).collect()
     }
@@ -68,6 +70,7 @@ impl Node {
     }
 }
 
+/// Says whether the role's trust policy names Lambda, or is not recorded.
 fn may_be_of_lambda(role: &Node) -> bool {
     let names_lambda = |trust: &Value| json::texts(trust).iter().any(|text| text.contains("lambda.amazonaws.com"));
     role.row.properties.get("AssumeRolePolicyDocument").is_none_or(names_lambda)
@@ -83,6 +86,7 @@ fn has_action(node: &Node) -> bool {
         .any(|statement| !statement["NotAction"].is_null() || json::texts(&statement["Action"]).into_iter().any(may_match))
 }
 
+/// Says whether an IAM action pattern may match `ACTION`. Only the text before its first wildcard is compared, in any case.
 fn may_match(pattern: &str) -> bool {
     let pattern = pattern.to_ascii_lowercase();
     pattern.split_once(['*', '?']).map_or(pattern == ACTION, |(start, _)| ACTION.starts_with(start))

@@ -75,6 +75,7 @@ impl Fate {
         matches!(self, Fate::Retain(_))
     }
 
+    /// Says whether a person's choice retains the resource, now or in an earlier run, and not its `DeletionPolicy`.
     pub fn is_retained_by_request(&self) -> bool {
         matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_) | Retention::With(_) | Retention::Marked(_)))
     }
@@ -88,7 +89,7 @@ impl Retention {
         }
     }
 
-    /// For people.
+    /// Returns the text that tells people why the resource is retained.
     pub fn message(&self) -> String {
         match self {
             Retention::Policy => "retained by its DeletionPolicy".to_owned(),
@@ -116,7 +117,7 @@ impl Node {
     }
 }
 
-/// Why `deleteRetained` never deletes a resource of this type.
+/// Returns why `deleteRetained` never deletes a resource of this type, or `None` if it may.
 pub(crate) fn spared_by_type(row: &Row) -> Option<Retention> {
     let why = match row.resource_type.as_str() {
         name if ebb_catalog::is_retained_by_default(name) => "CloudFormation retains its type by default",

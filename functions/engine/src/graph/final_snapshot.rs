@@ -26,6 +26,7 @@ pub(crate) fn loses_backups(resource: &Resource) -> bool {
     has_backups && !keeps_backups(&resource.properties)
 }
 
+/// Says whether the resource has data of its own: `false` only for a database instance in a cluster or with a source.
 /// AWS takes no snapshot of a member of a cluster, or of a read replica. The state does not show that someone has promoted a replica,
 /// so the delete itself still asks AWS.
 pub(crate) fn has_own_data(row: &ebb_model::Row) -> bool {

@@ -6,8 +6,8 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use super::{Edge, Graph};
 
 impl Graph {
-    /// Each edge leads from data to its key or its password. These count as rules, so a failed delete blocks what its resource
-    /// needs, even if the state has only a `DependsOn` for that.
+    /// Adds edges from data to its key or its password, except those that would close a cycle. These count as rules, so a failed
+    /// delete blocks what its resource needs, even if the state has only a `DependsOn` for that.
     pub(crate) fn add_needs_of_data(&mut self, edges: Vec<Edge>) {
         self.rules.extend(&edges);
         self.rules.sort_unstable();
@@ -15,8 +15,8 @@ impl Graph {
         self.add_late(edges);
     }
 
-    /// Each edge leads from a custom resource to what it needs. Every other order wins over it, without a warning: what depends on a
-    /// custom resource did not exist when its handler created it, either.
+    /// Adds edges from custom resources to what they need. Every other order wins over such an edge, without a warning: what
+    /// depends on a custom resource did not exist when its handler created it, either.
     pub(crate) fn add_handler_needs(&mut self, edges: Vec<Edge>) {
         let added = self.add_late(edges);
         self.handler_needs.extend(added);

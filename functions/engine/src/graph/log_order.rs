@@ -18,6 +18,7 @@ pub(super) struct LogOrder {
 }
 
 impl LogOrder {
+    /// Finds the edges from each writer to the resources that delete its log groups.
     pub(super) fn from_nodes(nodes: &[Node]) -> LogOrder {
         let mut groups: HashMap<&str, Vec<usize>> = HashMap::default();
         for (group, name) in nodes.iter().enumerate().filter_map(|(n, node)| Some((n, deleted_with(&node.row)?))) {

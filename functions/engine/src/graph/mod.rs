@@ -58,6 +58,7 @@ impl Node {
             && nesting::below(stack, &self.stack).is_some_and(|rest| nesting::is_within(rest, &self.row.logical_id))
     }
 
+    /// Returns a node for each resource of these states, which come with the names of their stacks.
     pub fn all<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>) -> Vec<Node> {
         let mut nodes = Vec::new();
         for (stack, state) in states {
@@ -155,7 +156,7 @@ impl Graph {
         Ok(graph)
     }
 
-    /// By the ids of `later` and `earlier`, so that a cycle always loses the same edge.
+    /// Sorts the edges by the ids of `later` and `earlier`, so that a cycle always loses the same edge.
     fn sorted(&self, mut edges: Vec<Edge>) -> Vec<Edge> {
         let mut rank = vec![0; self.nodes.len()];
         self.by_id.iter().enumerate().for_each(|(place, &node)| rank[node] = place);
@@ -195,6 +196,7 @@ impl Graph {
         &self.nodes
     }
 
+    /// Returns all nodes, sorted by `stack/LogicalId`.
     pub(crate) fn by_id(&self) -> &[usize] {
         &self.by_id
     }
@@ -297,6 +299,7 @@ struct StackNodes<'a> {
 }
 
 impl StackNodes<'_> {
+    /// Returns the node with this logical ID, or `None` if the stack has none.
     fn logical(&self, logical_id: &str) -> Option<usize> {
         self.by_logical.get(logical_id).copied()
     }
@@ -346,7 +349,8 @@ impl<'a> Index<'a> {
         edges
     }
 
-    /// The resources of a nested stack are deleted before the nested stack, and after everything that needs it.
+    /// Adds edges so that the resources of a nested stack are deleted before the nested stack, and after everything that needs
+    /// it.
     fn nest(&self, nodes: &[Node], edges: &mut Vec<Edge>) {
         let mut rows: Vec<usize> = (0..nodes.len()).filter(|&n| nodes[n].row.is_nested_stack()).collect();
         if rows.is_empty() {

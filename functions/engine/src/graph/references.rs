@@ -26,12 +26,14 @@ pub(super) struct ResourcesByName<'a> {
 }
 
 impl<'a> ResourcesByName<'a> {
+    /// Indexes the stack's resources of one type by the `part` of their physical IDs.
     pub(super) fn new(nodes: &'a [Node], stack: &'a StackNodes<'a>, resource_type: &'static str, part: fn(&str) -> &str) -> Self {
         let ids =
             stack.rows_with_type(resource_type).iter().filter_map(|&n| Some((part(nodes[n].row.physical_id.as_deref()?), n)));
         ResourcesByName { nodes, stack, resource_type, part, by_id: ids.collect() }
     }
 
+    /// Returns the node that the reference names, or `None` if it cannot be read or names no resource of this type in the stack.
     pub(super) fn find(&self, reference: &Reference<'_>) -> Option<usize> {
         match reference {
             Reference::Id(id) => self.by_id.get((self.part)(id)).copied(),
@@ -61,6 +63,7 @@ pub(super) fn at<'a>(properties: &'a Map<String, Value>, path: &str) -> Vec<Refe
     value.into_iter().flat_map(json::items).map(read).collect()
 }
 
+/// Reads a value as an ID if it is an unmasked text, as a logical ID if it is a `Ref` or `Fn::GetAtt`, and otherwise as unknown.
 pub(super) fn read(value: &Value) -> Reference<'_> {
     match value {
         Value::String(text) if !is_masked(text) => Reference::Id(text),
@@ -91,6 +94,7 @@ pub(super) fn intrinsics(properties: &Map<String, Value>) -> Vec<String> {
     found
 }
 
+/// Adds to `found` the logical IDs that a `Ref`, `Fn::GetAtt` or `Fn::Sub` anywhere in `value` names.
 fn add_named(value: &Value, found: &mut Vec<String>) {
     if let Value::Array(items) = value {
         items.iter().for_each(|item| add_named(item, found));
@@ -115,6 +119,7 @@ pub(crate) fn walk<'a>(properties: &'a Map<String, Value>, visit: &mut impl FnMu
     }
 }
 
+/// Visits every string and intrinsic in `value`, with the name of its nearest property, which is `name` at first.
 fn under<'a>(name: &'a str, value: &'a Value, visit: &mut impl FnMut(&'a str, &'a Value)) {
     match value {
         Value::String(_) => visit(name, value),

@@ -4,6 +4,7 @@ use ebb_model::cdkd::state::Origin;
 
 use super::{Edge, Index, Node, may_name};
 
+/// Returns the edges of old copies and of what failed deployments have created.
 /// An old copy goes after its replacement and after all that depends on their logical ID, which may still use the old one. What a
 /// failed deployment created goes first, because the journal does not say what it needs.
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
@@ -31,7 +32,8 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     edges
 }
 
-/// The signal receiver goes last, and stays with any resource that fails: an instance reads its configuration from it.
+/// Returns edges to each signal receiver from all other resources of its stack. The receiver goes last, and stays with any
+/// resource that fails: an instance reads its configuration from it.
 pub(super) fn receiver_edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let receivers = (0..nodes.len()).filter(|&n| nodes[n].row.origin() == Some(Origin::SignalReceiver));
     let others =
@@ -39,7 +41,7 @@ pub(super) fn receiver_edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     receivers.flat_map(others).collect()
 }
 
-/// Among leftovers, keys go last: AWS cannot tell what a key encrypts.
+/// Returns edges from all other leftovers to each leftover KMS key. Keys go last: AWS cannot tell what a key encrypts.
 pub(super) fn keys_last(nodes: &[Node]) -> Vec<Edge> {
     let leftovers = (0..nodes.len()).filter(|&n| nodes[n].row.origin() == Some(Origin::Leftover));
     let (keys, others): (Vec<usize>, Vec<usize>) = leftovers.partition(|&n| ebb_catalog::is_kms_key(&nodes[n].row.resource_type));

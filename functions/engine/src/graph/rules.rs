@@ -13,6 +13,7 @@ fn rules() -> impl Iterator<Item = (&'static str, &'static (&'static str, &'stat
     ebb_catalog::all().flat_map(|entry| entry.before.iter().map(|rule| (entry.name, rule)))
 }
 
+/// Returns the edges that the catalog's type rules give within each stack.
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
@@ -112,6 +113,7 @@ impl<'a> Vpcs<'a> {
         vpcs
     }
 
+    /// Returns the VPCs to which the stack attaches each internet gateway, or `None` if an attachment cannot be read.
     fn attached(&self, gateways: &ResourcesByName<'_>) -> Option<HashMap<usize, Vec<String>>> {
         let mut attached: HashMap<usize, Vec<String>> = HashMap::new();
         for &attachment in self.stack.rows_with_type("AWS::EC2::VPCGatewayAttachment") {
@@ -139,6 +141,7 @@ impl<'a> Vpcs<'a> {
         }
     }
 
+    /// Returns the VPC that the row's `VpcId` names, as a list of one, or `None` if that is missing or cannot be resolved.
     fn named(&self, row: usize) -> Option<Vec<String>> {
         match at(&self.nodes[row].row.properties, "VpcId").first()? {
             Reference::Id(id) => Some(vec![(*id).to_owned()]),

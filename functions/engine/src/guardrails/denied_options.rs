@@ -32,17 +32,18 @@ impl Guardrails {
         DENIABLE.iter().filter(is_forbidden).map(|name| (*name).to_owned()).collect()
     }
 
-    /// Checks the options of a teardown or a sweep.
+    /// Refuses the options of a teardown or a sweep if they set one that `DenyOptions` lists.
     pub fn check_denied_options(&self, options: &Options) -> Result<()> {
         self.refuse_denied(options.given().map(|(name, _)| name))
     }
 
-    /// Checks the `confirmResources` of a teardown.
+    /// Refuses a teardown that has `confirmResources` if `DenyOptions` lists that field.
     pub(super) fn check_confirming(&self, resources: &[String]) -> Result<()> {
         self.refuse_denied((!resources.is_empty()).then(|| CONFIRM_RESOURCES.to_owned()).into_iter())
     }
 
-    /// Checks `what` ends a choice without `confirmResources`. Otherwise that would be a way past the parameter.
+    /// Refuses `what`, which ends a choice without `confirmResources`, if `DenyOptions` lists that field. Otherwise that would be
+    /// a way past the parameter.
     pub fn check_ending_choice(&self, what: &str) -> Result<()> {
         if !self.denies_option(CONFIRM_RESOURCES) {
             return Ok(());
@@ -50,6 +51,7 @@ impl Guardrails {
         Err(refused(Refusal::DenyOptions, &format!("{what} counts as `{CONFIRM_RESOURCES}`, which no request may set")))
     }
 
+    /// Refuses the `given` options that `DenyOptions` lists, and offers the same request without them.
     fn refuse_denied(&self, given: impl Iterator<Item = String>) -> Result<()> {
         let denied: Vec<String> = given.filter(|name| self.denies_option(name)).collect();
         if denied.is_empty() {
@@ -61,7 +63,7 @@ impl Guardrails {
     }
 }
 
-/// The same request without these options.
+/// Returns the choice to send the same request without these options. Without `deleteData`, it also drops `deleteRetained`.
 pub(super) fn without<'a>(options: impl IntoIterator<Item = &'a str>) -> Choice {
     let off = |choice: Choice, option| match option {
         CONFIRM_RESOURCES => choice.and(option, Vec::<String>::new()),

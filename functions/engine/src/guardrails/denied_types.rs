@@ -16,6 +16,7 @@ pub(super) struct DeniedTypes {
 }
 
 impl DeniedTypes {
+    /// Compiles the patterns to match in any case, and adds the evident meaning of each one that names no type.
     pub(super) fn parse(typed: &[String]) -> Result<Self, Error> {
         let meant = typed.iter().filter(|pattern| !names_a_type(pattern)).filter_map(|pattern| meaning(pattern));
         let all: Vec<String> = typed.iter().cloned().chain(meant).collect();
@@ -26,6 +27,7 @@ impl DeniedTypes {
         self.set.is_match(resource_type)
     }
 
+    /// Returns a warning for each pattern that names no resource type, with what Ebb reads it as.
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
         self.typed.iter().filter(|pattern| !names_a_type(pattern)).map(|pattern| {
             let effect = match meaning(pattern) {
@@ -37,10 +39,12 @@ impl DeniedTypes {
     }
 }
 
+/// Returns the names of all resource types in the registry and the catalog, and `Custom::*`.
 fn known() -> impl Iterator<Item = &'static str> {
     ebb_catalog::registry::names().chain(ebb_catalog::all().map(|known| known.name)).chain([CUSTOM])
 }
 
+/// Says whether the pattern is valid and matches a known resource type, in any case.
 fn matches_known(pattern: &str) -> bool {
     glob::any_case(&[pattern.to_owned()]).is_ok_and(|set| known().any(|name| set.is_match(name)))
 }
@@ -55,7 +59,7 @@ fn names_a_type(pattern: &str) -> bool {
     is_unlisted || matches_known(pattern)
 }
 
-/// `AWS::SQS::*` for `SQS`, `AWS::SQS` or `AWS:SQS:*`.
+/// Returns what a mistyped pattern evidently means, or `None`: `AWS::SQS::*` for `SQS`, `AWS::SQS` or `AWS:SQS:*`.
 fn meaning(pattern: &str) -> Option<String> {
     let parts: Vec<&str> = pattern.split(':').filter(|part| !part.is_empty()).collect();
     let joined = parts.join("::");

@@ -181,10 +181,12 @@ impl Guardrails {
         self.check_confirming(&run.confirm_resources)
     }
 
+    /// Refuses any start while the installation is paused.
     pub fn check_start(&self) -> Result<()> {
         require(!self.paused, Refusal::Paused, "teardowns are paused")
     }
 
+    /// Refuses a region that `AllowedRegions` does not list. An empty list allows every region.
     pub fn check_region(&self, region: &str) -> Result<()> {
         let is_allowed = self.regions.is_empty() || self.regions.iter().any(|allowed| allowed == region);
         let what = format!("{} is not among the regions whose stacks may be torn down", shown(region));
@@ -196,6 +198,7 @@ impl Guardrails {
         !self.target_roles.is_empty() && self.bucket(None, None).is_none()
     }
 
+    /// Refuses a target whose role `AllowedTargetRoles` does not match. A request without a target passes.
     pub fn check_target(&self, target: Option<&Target>) -> Result<()> {
         let Some(Target { role_arn, .. }) = target else { return Ok(()) };
         let what = format!("this installation may not assume `roleArn` {}", shown(role_arn));
@@ -210,6 +213,7 @@ impl Guardrails {
         require(is_trusted, Refusal::TrustedRequesters, &what)
     }
 
+    /// Refuses a sweep of more stacks than `MaxStacks` allows.
     pub fn check_sweep(&self, stacks: usize) -> Result<()> {
         let max = self.max_stacks;
         let what =
@@ -225,6 +229,7 @@ impl Guardrails {
         if names(&self.allow, stack) { Ok(()) } else { Err(self.not_allowed(stack)) }
     }
 
+    /// Returns the refusal by `AllowStacks`, with a value of that parameter that would allow the stack.
     fn not_allowed(&self, stack: &str) -> RunError {
         let refusal = refused(Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)));
         let allow_stacks = is_stack_name(stack).then(|| with_allowed(&self.allowed_stacks, root_of(stack)).into());
@@ -239,7 +244,7 @@ impl Guardrails {
             .map_err(|refusal| refusal.or_choose(denied_options::without([denied_options::DELETE_RETAINED])))
     }
 
-    /// The parameter for which no request may delete what this stack has retained.
+    /// Returns the parameter for which no request may delete what this stack has retained, or `None` if a request may.
     pub(crate) fn forbids_deleting_retained(&self, stack: &str) -> Option<Refusal> {
         if names(&self.deny, stack) {
             return Some(Refusal::DenyStacks);
@@ -252,7 +257,7 @@ impl Guardrails {
         Guardrails { delete_retained: glob::exact(&["*".to_owned()]).unwrap_or_default(), ..self.clone() }
     }
 
-    /// Checks the type and the tags of one resource.
+    /// Refuses a resource whose type `DenyTypes` matches, or that has a protecting tag.
     pub fn check_row(&self, row: &Row) -> Result<()> {
         if !self.denies_type(&row.resource_type) {
             return self.check_tags(row);
@@ -260,6 +265,7 @@ impl Guardrails {
         Err(denied_type(&shown(&row.logical_id), &row.resource_type))
     }
 
+    /// Refuses a resource that has a protecting tag.
     pub(crate) fn check_tags(&self, row: &Row) -> Result<()> {
         self.protect_tags.on(row).map_or(Ok(()), |tag| Err(tagged(&shown(&row.logical_id), &tag)))
     }
@@ -302,40 +308,47 @@ fn matching<'a>(patterns: &GlobSet, stack: &'a str) -> Option<&'a str> {
     nesting::stacks_around(stack).chain([stack]).find(|name| patterns.is_match(name))
 }
 
+/// Returns the refusal by `parameter`, with the text `what`, unless the condition `holds`.
 fn require(holds: bool, parameter: Refusal, what: &str) -> Result<()> {
     if holds { Ok(()) } else { Err(refused(parameter, what)) }
 }
 
-/// The refusal has the name of its parameter.
+/// Builds the refusal by a guardrail: it has the name of its parameter, and says that Ebb's administrator changes that.
 fn refused(parameter: Refusal, what: &str) -> RunError {
     let message = format!("{parameter}: {what}. Ebb's administrator changes this with the parameter {parameter}");
     parameter.because(message)
 }
 
+/// Builds the refusal by `DenyStacks`. `denied` is the name that matches: the stack's own, or that of a stack around it.
 fn denied_stack(stack: &str, denied: &str) -> RunError {
     let parent = if stack == denied { String::new() } else { format!(" is nested in {}, which", shown(denied)) };
     refused(Refusal::DenyStacks, &format!("{}{parent} is never torn down", shown(stack)))
 }
 
+/// Returns the `allowed` patterns and `pattern`, joined with commas.
 /// A new value of `AllowStacks` replaces the old one, so it has to repeat the `allowed` patterns.
 pub fn with_allowed(allowed: &[String], pattern: &str) -> String {
     [allowed, &[pattern.to_owned()]].concat().join(",")
 }
 
+/// Builds the refusal by `MaxResources`.
 fn too_many(resources: usize, max: usize) -> RunError {
     refused(Refusal::MaxResources, &format!("the stack has {resources} resources, at most {max} are allowed"))
 }
 
+/// Builds the refusal by `DenyTypes` for a resource of this type.
 fn denied_type(resource: &str, resource_type: &str) -> RunError {
     let what = format!("{resource} is of the type {}, and stacks with that type are never torn down", shown(resource_type));
     refused(Refusal::DenyTypes, &what)
 }
 
+/// Builds the refusal of a stack whose resource has a protecting tag.
 fn tagged(resource: &str, tag: &str) -> RunError {
     let message = "which protects the stack. To tear it down, deploy the stack without the tag";
     Refusal::ProtectTag.because(format!("ProtectTag: {resource} has the tag {}, {message}", shown(tag)))
 }
 
+/// Builds the refusal of a request without `target` that the account `sender` has sent to Ebb's account `home`.
 fn without_target(stack: &str, sender: &str, home: &str) -> RunError {
     let (stack, sender, home) = (shown(stack), shown(sender), shown(home));
     Refusal::TargetMissing.because(format!(
@@ -344,10 +357,12 @@ fn without_target(stack: &str, sender: &str, home: &str) -> RunError {
     ))
 }
 
+/// Makes a text safe to show in a message, and shortens it.
 fn shown(text: &str) -> String {
     text::brief(text, 255)
 }
 
+/// Builds the error for an environment variable that is missing or not valid.
 fn bad(variable: &str, what: impl fmt::Display) -> RunError {
     RunResult::Error.because(format!("the variable {variable} {what}"))
 }

@@ -28,7 +28,8 @@ struct Pair {
 }
 
 impl ProtectTags {
-    /// `parameter` is a key, or `key=value`. A key may contain `=`, so the whole text is a key in any case.
+    /// Reads the parameter `ProtectTag`, which is a key, or `key=value`. A key may contain `=`, so the whole text is a key in any
+    /// case.
     pub(super) fn from_parameter(parameter: &str) -> Self {
         let (mut keys, mut pair) = (vec![plain(parameter)], None);
         match parameter.split_once('=').map(|(key, value)| (plain(key), plain(value))) {
@@ -48,13 +49,13 @@ impl ProtectTags {
         })
     }
 
-    /// The same for the tags that a resource has in AWS.
+    /// Returns the tag that protects, if there is one among the tags that a resource has in AWS.
     pub fn in_aws(&self, tags: &Tags) -> Option<String> {
         let properties = [("Tags".to_owned(), serde_json::json!(tags))].into_iter().collect();
         self.on(&Row { properties, ..bare_row("", "", "") })
     }
 
-    /// The same for any resource of a state.
+    /// Returns the tag that protects, if any resource of the state has one.
     pub(crate) fn among(&self, state: &StateSummary) -> Option<String> {
         state.tags.iter().find_map(|(key, tag)| match self.pair_of(key) {
             _ if self.is_key(key) && tag.protects => Some(key.clone()),
@@ -70,12 +71,14 @@ impl ProtectTags {
         hash([plain_value(value).as_str()])
     }
 
+    /// Says whether the tag key is that of `ProtectTag` or begins like `ebb:protect`, by its letters and digits.
     /// `ebb:protected` and `ebb:protection` can mean nothing else.
     fn is_key(&self, key: &str) -> bool {
         let key = plain(key);
         key.starts_with(&plain(DEFAULT_PROTECT_TAG)) || self.keys.contains(&key)
     }
 
+    /// Returns the `key=value` of `ProtectTag` if it has this key.
     fn pair_of(&self, key: &str) -> Option<&Pair> {
         self.pair.as_ref().filter(|pair| pair.key == plain(key))
     }
@@ -87,6 +90,7 @@ fn plain(text: &str) -> String {
     if plain.is_empty() { text.trim().to_owned() } else { plain }
 }
 
+/// Returns a tag's value as `plain` writes it: empty if there is none, and `UNKNOWN` if it is masked, a list or an object.
 fn plain_value(value: Option<&Value>) -> String {
     match value {
         Some(Value::String(text)) if !ebb_model::is_masked(text) => plain(text),

@@ -65,7 +65,7 @@ impl Facts<'_> {
 }
 
 impl Guardrails {
-    /// Whether somebody has marked a stack as protected: by `DenyStacks`, a tag or `terminationProtection`.
+    /// Returns how somebody has protected a stack, by `DenyStacks`, a tag or `terminationProtection`, or `None` if nobody has.
     pub fn protection(&self, stack: &str, state: &StateSummary) -> Option<Protection> {
         self.marked(stack, &[self.facts_in_summary(stack, state)]).map(|found| found.protection)
     }
@@ -76,7 +76,8 @@ impl Guardrails {
         self.judge(stack, &tree).map(|found| found.protection)
     }
 
-    /// [`Self::refusal`] for a teardown, which has read the states.
+    /// Fails with the guardrail that [`Self::refusal`] would find, for a teardown, which has read the states. `remove_protection`
+    /// overrides only `terminationProtection`.
     pub fn check_tree(&self, stack: &StackRef, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
         refuse(self.judge(stack, &self.facts_in_states(states)), remove_protection)
     }
@@ -87,15 +88,18 @@ impl Guardrails {
         refuse(self.marked(stack, &self.facts_in_states(states)), remove_protection)
     }
 
+    /// Returns the first guardrail that refuses the stack, or `None` if none does.
     /// `terminationProtection` comes last, so that Ebb offers `removeProtection` only if nothing else refuses the stack.
     fn judge(&self, stack: &StackRef, tree: &[Facts<'_>]) -> Option<Finding> {
         self.by_name_or_tag(&stack.stack, tree).or_else(|| self.by_limit(stack, tree)).or_else(|| by_app(&stack.stack, tree))
     }
 
+    /// Returns how somebody has protected the stack, by `DenyStacks`, a tag or `terminationProtection`. Limits do not count.
     fn marked(&self, stack: &str, tree: &[Facts<'_>]) -> Option<Finding> {
         self.by_name_or_tag(stack, tree).or_else(|| by_app(stack, tree))
     }
 
+    /// Returns the refusal by `DenyStacks`, or else by a protecting tag, if one applies to any stack of the tree.
     fn by_name_or_tag(&self, stack: &str, tree: &[Facts<'_>]) -> Option<Finding> {
         let mut stacks = [stack].into_iter().chain(tree.iter().map(|state| state.stack));
         if let Some((name, denied)) = stacks.find_map(|name| Some((name, matching(&self.deny, name)?))) {
@@ -105,6 +109,7 @@ impl Guardrails {
         Some(Finding { protection: Protection::Tag(shown(&tag.name)), refusal: tagged(&state.resource(tag, stack), &tag.name) })
     }
 
+    /// Returns the first refusal by `AllowStacks`, `AllowedRegions`, `DenyTypes` or `MaxResources`, if there is one.
     fn by_limit(&self, StackRef { stack, region }: &StackRef, tree: &[Facts<'_>]) -> Option<Finding> {
         if !names(&self.allow, stack) {
             return Some(Finding { protection: Protection::AllowStacks, refusal: self.not_allowed(stack) });
@@ -123,6 +128,7 @@ impl Guardrails {
             .then(|| Finding { protection: Protection::MaxResources, refusal: too_many(resources, self.max_resources) })
     }
 
+    /// Collects what the guardrails look at from the index, which does not say which resource has a tag or a type.
     fn facts_in_summary<'a>(&self, stack: &'a str, state: &StateSummary) -> Facts<'a> {
         let somewhere = |name: String| OnResource { name, logical_id: None };
         Facts {
@@ -138,6 +144,8 @@ impl Guardrails {
         states.iter().map(|(stack, state)| self.facts_in_state(stack, state)).collect()
     }
 
+    /// Collects what the guardrails look at from a whole state, with the first resource that has a protecting tag or a denied
+    /// type.
     fn facts_in_state<'a>(&self, stack: &'a str, state: &StateDoc) -> Facts<'a> {
         let (mut protect_tag, mut denied_type) = (None, None);
         for row in state.rows() {
@@ -169,6 +177,7 @@ impl Guardrails {
         misses
     }
 
+    /// Returns the patterns of `DenyStacks` that match none of these stacks.
     fn idle_patterns(&self, stacks: &[&str]) -> impl Iterator<Item = &String> {
         self.deny_patterns.iter().filter(|pattern| {
             glob::any_case(std::slice::from_ref(*pattern)).is_ok_and(|set| !stacks.iter().any(|stack| names(&set, stack)))
@@ -176,13 +185,14 @@ impl Guardrails {
     }
 }
 
-/// The CDK app sets `terminationProtection`.
+/// Returns the refusal for `terminationProtection`, which the CDK app sets, if any state of the tree has it.
 fn by_app(stack: &str, tree: &[Facts<'_>]) -> Option<Finding> {
     let state = tree.iter().find(|state| state.has_termination_protection)?;
     let which = if state.stack == stack { "the stack".to_owned() } else { shown(state.stack) };
     Some(Finding { protection: Protection::TerminationProtection, refusal: termination_protected(&which) })
 }
 
+/// Fails with the refusal of the finding, if there is one. `remove_protection` overrides only `terminationProtection`.
 fn refuse(found: Option<Finding>, remove_protection: bool) -> Result<()> {
     let holds = |found: &Finding| !(remove_protection && found.protection == Protection::TerminationProtection);
     found.filter(holds).map_or(Ok(()), |found| Err(found.refusal))

@@ -132,16 +132,19 @@ impl Acquire {
         }
     }
 
+    /// Continues with the step `at`.
     fn go(mut self, at: At) -> Transition<Self, Acquired> {
         self.at = at;
         Transition::Next(self)
     }
 
+    /// Continues by creating the lock, with a lease from `now`.
     fn create(mut self, now: Millis) -> Transition<Self, Acquired> {
         self.sent = LockBody::open(&self.me, now);
         self.go(At::Create)
     }
 
+    /// Ends with the lock held, and says whether it was created, ours already or taken over.
     fn held(self) -> Transition<Self, Acquired> {
         let acquired_by = match self.removed {
             Some(from) => AcquiredBy::TookOver { from },
@@ -224,10 +227,12 @@ impl Machine for Acquire {
     }
 }
 
+/// Ends the attempt because the lock could not be read or written.
 fn failed(cause: LockError) -> Transition<Acquire, Acquired> {
     Transition::Done(Acquired::Failed(cause))
 }
 
+/// Ends the attempt because another holder has the lock.
 fn contended(reason: ContentionReason, info: Option<LockInfo>) -> Transition<Acquire, Acquired> {
     Transition::Done(Acquired::Contended(Contention { reason, info }))
 }

@@ -37,6 +37,7 @@ pub struct LockBody {
 }
 
 impl LockBody {
+    /// Returns an open lock with a full lease from `now`.
     pub fn open(identity: &Identity, now: Millis) -> Self {
         let Identity { owner, timestamp } = identity.clone();
         LockBody { owner, timestamp, expires_at: now.saturating_add(TTL), operation: OPEN }
@@ -99,7 +100,7 @@ impl Reading {
 }
 
 impl LockInfo {
-    /// The warning of a dry run.
+    /// Returns the warning of a dry run, which names the holder and says that a teardown would end `LockHeld`.
     pub(super) fn warning_of_holder(&self) -> String {
         let owner = if self.named { verbatim(&text::brief(&self.owner, 150)) } else { "another process".to_owned() };
         format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait")
@@ -110,6 +111,7 @@ impl LockInfo {
         self.named && self.owner == text::display(&identity.owner) && self.timestamp == Some(identity.timestamp)
     }
 
+    /// Says whether the lock's operation is `destroy`, as Ebb writes it until it closes the lock.
     pub fn is_open(&self) -> bool {
         self.operation == OPEN
     }
@@ -119,6 +121,7 @@ impl LockInfo {
         self.owner.starts_with("ebb@") && self.owner.contains('/')
     }
 
+    /// Says whether the lock has the holder, the expiry and the operation of `body`.
     pub(crate) fn is_exactly(&self, body: &LockBody) -> bool {
         self.is(&Identity { owner: body.owner.clone(), timestamp: body.timestamp })
             && self.expires_at == Some(body.expires_at)

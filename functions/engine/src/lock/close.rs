@@ -36,6 +36,7 @@ impl Close {
         Close { me: identity, at: At::Read, rereads: 0 }
     }
 
+    /// Tries again from the step `at`, or fails with the error of `reply` after `REREADS` such tries.
     fn again(mut self, at: At, reply: &Reply) -> Transition<Self, Closed> {
         if self.rereads >= REREADS {
             return Transition::Done(Closed::Failed(LockError::from_reply(reply)));

@@ -35,6 +35,7 @@ pub struct Contention {
 }
 
 impl Contention {
+    /// Returns the refusal's code: the lock is closing, a teardown of Ebb holds it, or something else does.
     pub(crate) fn refusal(&self) -> Refusal {
         match &self.info {
             Some(info) if self.reason == ContentionReason::Held && info.operation == CLOSED => Refusal::LockClosing,

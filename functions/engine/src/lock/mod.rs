@@ -105,12 +105,14 @@ pub enum Transition<M, V> {
 pub trait Machine: Sized {
     type Verdict;
 
+    /// Returns the request that the caller has to carry out next.
     fn next_request(&self) -> LockRequest;
 
+    /// Takes the reply to that request, and returns the machine's next step or its verdict.
     fn on_reply(self, reply: Reply, now: Millis) -> Transition<Self, Self::Verdict>;
 }
 
-/// 200 to 500 ms, different for each holder, so that two holders do not write at the same time again.
+/// Returns a pause of 200 to 500 ms, different for each holder, so that two holders do not write at the same time again.
 pub(crate) fn jittered(identity: &Identity, now: Millis) -> Duration {
     Duration::from_millis(200 + identity.timestamp.wrapping_mul(31).wrapping_add(now) % 301)
 }

@@ -34,6 +34,7 @@ impl Renew {
         Renew { me: identity, write: None, sent: None, rereads: 0 }
     }
 
+    /// Reads the lock again after a write that was refused or not answered, or gives up for now after `REREADS` such reads.
     fn reread(mut self, reply: &Reply) -> Transition<Self, Renewed> {
         if self.rereads >= REREADS {
             return Transition::Done(Renewed::NotNow(LockError::from_reply(reply)));

@@ -14,6 +14,7 @@ pub(crate) struct LeftLog<'a> {
     pub(crate) why: String,
 }
 
+/// Returns the log groups that the run lists as leftovers, each with its writer and the reason.
 pub(crate) fn left_by_run(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_>> {
     let groups = record.traces.log_groups.iter().filter_map(|(name, group)| {
         let why = why_left(record, name, group)?;
@@ -30,7 +31,7 @@ pub(crate) fn left_by_run(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_
     }))
 }
 
-/// `None` if the run does not list the group.
+/// Returns why the run lists the log group as a leftover, for people, or `None` if it does not list the group.
 fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> {
     if group.is_deleted(record, name) {
         // A writer that stays is a leftover, and the run that deletes it deletes or lists its own group.

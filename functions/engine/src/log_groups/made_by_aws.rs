@@ -116,6 +116,8 @@ impl LogGroup {
         groups
     }
 
+    /// Notes a resource that names the group: as the group's own record, as a `Custom::LogRetention` that retains it, or as a
+    /// user.
     fn named_by(&mut self, Node { id, row, .. }: &Node) {
         match row.resource_type.as_str() {
             LOG_GROUP => self.kept = Some(WhyLogsStay::Recorded(id.clone())),
@@ -128,7 +130,8 @@ impl LogGroup {
         }
     }
 
-    /// Its fate when nothing else is left to delete.
+    /// Returns what the run does with the group when nothing else is left to delete: deletes it, leaves it for a reason, or
+    /// nothing.
     pub fn fate(&self, record: &RunRecord) -> LogFate {
         let goes = |id: &String| goes(record, id);
         let stays = |why: &str| LogFate::Stays(text::display(why));
@@ -224,7 +227,8 @@ impl LogGroup {
     }
 }
 
-/// In a dry run, a resource that is not settled counts as deleted.
+/// Says whether the run has deleted the resource. In a dry run, a waiting resource counts as deleted, unless `skipGuarded` leaves
+/// it.
 fn goes(record: &RunRecord, id: &str) -> bool {
     record.resources.get(id).is_some_and(|row| match row.status {
         Status::Waiting => record.run.dry_run && !(record.run.options.skip_guarded && row.guard().is_some()),

@@ -21,6 +21,7 @@ pub(crate) enum LogTie {
 }
 
 impl LogTie {
+    /// Hashes this tie with the group's name and region.
     /// It is longer than other hashes of the index, because a false match would leave a group in no list.
     fn digest(self, name: &str, region: &str) -> u64 {
         let digest = text::digest(format!("{self:?}\n{region}\n{name}").as_bytes());
@@ -28,7 +29,7 @@ impl LogTie {
     }
 }
 
-/// The ties of a resource, for the index of states.
+/// Returns the digests of a resource's ties, for the index of states: of the log groups that it writes to, records or retains.
 pub(crate) fn log_ties(row: &Row, region: &str) -> Vec<u64> {
     let mut ties = Vec::new();
     for log in written_by(row).iter().filter(|log| log.is_used) {
@@ -45,7 +46,7 @@ pub(crate) fn log_ties(row: &Row, region: &str) -> Vec<u64> {
     ties
 }
 
-/// A `Custom::LogRetention` can belong to a group in another region.
+/// Returns the row's `LogGroupRegion`, or else `region`. A `Custom::LogRetention` can belong to a group in another region.
 fn region_of_group<'a>(row: &'a Row, region: &'a str) -> &'a str {
     row.properties.get("LogGroupRegion").and_then(Value::as_str).unwrap_or(region)
 }
@@ -58,7 +59,8 @@ pub(super) fn names_of(row: &Row) -> BTreeSet<&str> {
     row.physical_id.as_deref().into_iter().chain(row.properties.values().flat_map(json::texts)).flat_map(names_in).collect()
 }
 
-/// The same for the index of states. `region` is empty if the state has none.
+/// Hashes each default name of a log group that the resource has or uses with its region, for the index of states. `region` is
+/// empty if the state has none.
 pub(crate) fn log_hashes(row: &Row, region: &str) -> Vec<Hash> {
     let region = region_of_group(row, region);
     names_of(row).into_iter().map(|name| hash([region, name])).collect()
@@ -74,14 +76,17 @@ pub struct NamedLogs {
 }
 
 impl NamedLogs {
+    /// Adds the digests of the log groups that another state records, retains or writes to.
     pub fn add_ties(&mut self, ties: &BTreeSet<u64>) {
         self.ties.extend(ties);
     }
 
+    /// Says whether another state has this tie to the log group.
     pub(crate) fn has_tie(&self, tie: LogTie, name: &str, region: &str) -> bool {
         self.ties.contains(&tie.digest(name, region))
     }
 
+    /// Adds the hashes of the default names that another state contains.
     pub fn add(&mut self, hashes: &BTreeSet<Hash>) {
         self.names.extend(hashes);
     }
@@ -96,6 +101,7 @@ impl NamedLogs {
         self.ties.extend(&other.ties);
     }
 
+    /// Says whether another state has this default name of a log group, in `region` or in an unknown one.
     pub fn contains(&self, name: &str, region: &str) -> bool {
         [region, ""].into_iter().any(|region| self.names.contains(&hash([region, name])))
     }

@@ -13,6 +13,7 @@ pub fn with_minutes(input: &Value) -> Value {
     input
 }
 
+/// Changes `90m` to `90min` in the `olderThan` of a selection, and leaves any other value as it is.
 pub(super) fn spell_out(select: Option<&mut Value>) {
     if let Some(Value::String(age)) = select.and_then(|select| select.get_mut("olderThan"))
         && age.strip_suffix('m').is_some_and(|number| number.parse::<u64>().is_ok())

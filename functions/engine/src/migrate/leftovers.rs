@@ -20,6 +20,7 @@ const NOT_SPARED: [&str; 4] = [
     "the teardown has not deleted it",
 ];
 
+/// Parses a list of leftovers of this or an earlier version, and fills in what older entries lack.
 /// A list of a newer release is an error.
 pub fn leftovers(body: &[u8]) -> Result<List, ListError> {
     if let Some(version) = json::member(body, "version").filter(|version| *version > LIST_VERSION) {
@@ -61,6 +62,7 @@ impl Entry {
     }
 }
 
+/// Lets each orphan that may need any key need all the KMS keys that the same run has retained.
 /// Before version 3, an orphan had neither a row nor needs.
 fn tie_orphans_to_keys(entries: &mut [Entry]) {
     let keys = entries.iter().filter(|entry| entry.kind == Kind::Retained && ebb_catalog::is_kms_key(&entry.resource_type));
@@ -70,6 +72,7 @@ fn tie_orphans_to_keys(entries: &mut [Entry]) {
     }
 }
 
+/// Notes the listed secrets that a retained database needs as attached to it.
 /// Before version 3, an entry did not say which secret is attached to a database. CDK attaches the one with its password.
 fn tie_databases_to_secrets(entries: &mut [Entry]) {
     let secrets = entries.iter().filter(|entry| entry.resource_type == "AWS::SecretsManager::Secret");
@@ -81,8 +84,8 @@ fn tie_databases_to_secrets(entries: &mut [Entry]) {
     }
 }
 
-/// With these, the rule retains a cluster's instances and the key of a final snapshot, and AWS can say whether a log role is in
-/// force.
+/// Guesses the log role, the cluster and the keys of a retained entry without a saved record, from its `needs`. With these, the
+/// rule retains a cluster's instances and the key of a final snapshot, and AWS can say whether a log role is in force.
 fn inferred(entry: &Entry, all: &[Entry]) -> BTreeMap<String, Value> {
     if entry.saved_row.is_some() || entry.kind != Kind::Retained {
         return BTreeMap::new();
@@ -104,6 +107,7 @@ fn inferred(entry: &Entry, all: &[Entry]) -> BTreeMap<String, Value> {
     properties.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
 }
 
+/// Derives an entry's cause from its kind and its reason. Returns `None` for a retained resource, whose kind does not tell.
 fn cause_of_version_1(entry: &Entry) -> Option<LeftBy> {
     Some(match entry.kind {
         Kind::Retained => return None,

@@ -20,7 +20,7 @@ struct Version1 {
     why: String,
 }
 
-/// `path` is the key of the object.
+/// Parses a mark of this or an earlier version, and fails for a newer or a malformed one. `path` is the key of the object.
 pub fn mark(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
     let holder = match json::member(body, "markVersion") {
         Some(2..=MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),

@@ -36,6 +36,7 @@ pub(super) fn rename_old_fields(object: Option<&mut Value>, fields: &[Renamed]) 
     }
 }
 
+/// Replaces the value with today's if it is one of the old `values`.
 pub(super) fn to_todays_value(value: Option<&mut Value>, values: &[Renamed]) {
     let Some(value) = value else { return };
     if let Some(found) = values.iter().find(|renamed| *value == renamed.old) {

@@ -5,7 +5,7 @@ use ebb_model::StackRef;
 use ebb_model::request::context::{FIELD, RequestContext};
 use serde_json::Value;
 
-/// The request with the field `context`.
+/// Returns a stored request in today's form: with `min` in its ages, and with a `context` from its `Comment` if it has none.
 pub fn request(stored: &Value) -> Value {
     let mut request = super::with_minutes(stored);
     if let Some(comment) = stored["Comment"].as_str()
@@ -16,6 +16,7 @@ pub fn request(stored: &Value) -> Value {
     request
 }
 
+/// Reads the context of a request from the sentences that releases up to 0.9.0 wrote into `Comment`.
 fn context_in(comment: &str) -> RequestContext {
     let mut context = RequestContext::default();
     let mut rest = comment;

@@ -20,7 +20,7 @@ const PROTECTED_AGAIN: &str = "deletion protection is on again";
 const LAST_IN_WORDS: u64 = 2;
 const FIRST_WITH_CANDIDATES: u64 = 6;
 
-/// A record of a newer release is an error.
+/// Parses a run record of this or an earlier version into today's form. A record of a newer release is an error.
 pub fn run_record(body: &[u8]) -> Result<RunRecord, RecordError> {
     let version = json::member(body, "recordVersion");
     let mut record = match version {
@@ -37,6 +37,7 @@ pub fn run_record(body: &[u8]) -> Result<RunRecord, RecordError> {
     Ok(record)
 }
 
+/// Turns what a record before version 6 has noted as dropped into candidates whose existence is unknown.
 /// Such a record has not asked AWS about what it has found in cdkd's events. So data among that needs every key that the run retains.
 fn add_candidates(record: &mut RunRecord) {
     let keys = record.resources.values().filter(|row| row.is_retained() && ebb_catalog::is_kms_key(&row.resource_type));
@@ -67,6 +68,7 @@ fn open_earlier_version(body: &[u8]) -> Option<RunRecord> {
     Some(RunRecord { record_version: RECORD_VERSION, ..serde_json::from_value(record).ok()? })
 }
 
+/// Converts a resource in a record of cfb42a1 to today's form, or returns `None` if it is no object.
 /// `attempt` needs no field: it is 1 for every resource that has begun.
 fn row(row: &mut Value) -> Option<()> {
     rename_old_fields(Some(row), RECORD_ROW);
@@ -86,12 +88,14 @@ fn row(row: &mut Value) -> Option<()> {
     Some(())
 }
 
+/// Reads a stored code as Ebb's if it is one, also under its old name, and otherwise as AWS's.
 /// cfb42a1 has the codes of Ebb and of AWS in one field.
 fn reason(mut code: Value) -> Reason {
     to_todays_value(Some(&mut code), CODES);
     Code::deserialize(&code).map_or_else(|_| Reason::aws(code.as_str().unwrap_or_default()), Reason::Ebb)
 }
 
+/// Converts the `looked` of cfb42a1: no code means a clear check, a code of Ebb a refusal, and one of AWS an unknown result.
 fn preflight(looked: &Value) -> Preflight {
     let message = looked["reason"].as_str().unwrap_or_default().to_owned();
     match looked.get("code").cloned().map(reason) {
@@ -101,7 +105,8 @@ fn preflight(looked: &Value) -> Preflight {
     }
 }
 
-/// Whether the run switched a deletion protection off. The memo has that at any depth.
+/// Returns the deletion protection that the run switched off, and whether it is on again, or `None` if it switched none off. The
+/// memo has that at any depth.
 fn protection(memo: &Value, message: &str) -> Option<Protection> {
     let Some(at) = memo["protectionOnAt"].as_u64() else {
         return memo.as_object()?.values().find_map(|inner| protection(inner, message));

@@ -31,7 +31,7 @@ const REFUSALS: &[(&str, Refusal)] = &[
 const WARNINGS: &[(&str, WarningKind)] =
     &[("the stack is locked by", WarningKind::Locked), ("the state still lists deleted resources", WarningKind::StateNotWritten)];
 
-/// The cause of a refusal that names none.
+/// Reads the cause of a refusal that names none from its message. Returns `None` for another result or an unknown message.
 fn refusal(result: RunResult, message: &str) -> Option<Refusal> {
     match result {
         RunResult::LockHeld if message.contains(" is held by ebb@") => Some(Refusal::LockedByTeardown),
@@ -41,6 +41,7 @@ fn refusal(result: RunResult, message: &str) -> Option<Refusal> {
     }
 }
 
+/// Fills in the cause of the refusal, the kinds of warnings and the final snapshots of an old record, from its sentences.
 pub(super) fn complete_record(record: &mut RunRecord) {
     if let Some(run_error) = &mut record.run_error {
         run_error.refusal = run_error.refusal.or_else(|| refusal(run_error.run_result, &run_error.message));
@@ -51,6 +52,7 @@ pub(super) fn complete_record(record: &mut RunRecord) {
     }
 }
 
+/// Adds to `kinds` the first warning of each kind that it lacks, recognised by how the text begins.
 fn add_kinds(warnings: &[String], kinds: &mut WarningKinds) {
     for (start, kind) in WARNINGS {
         if let Some(warning) = warnings.iter().find(|warning| warning.starts_with(start)) {
@@ -59,6 +61,7 @@ fn add_kinds(warnings: &[String], kinds: &mut WarningKinds) {
     }
 }
 
+/// Reads the final snapshot from the message of a deleted resource, or returns `None` if that names none.
 fn final_snapshot(note: Option<&str>) -> Option<FinalSnapshot> {
     if let Some(name) = note?.strip_prefix("final snapshot: ") {
         return Some(FinalSnapshot::taken(name));

@@ -37,6 +37,7 @@ struct Access {
 }
 
 impl Admitted {
+    /// Finds the principals outside the run to which its policies give access to one of its keys or data stores.
     pub(super) fn from_nodes(nodes: &[Node], region: &str) -> Admitted {
         let links = Links::among(nodes, region);
         let iam_nodes = nodes.iter().filter(|node| node.row.resource_type.starts_with("AWS::IAM::"));
@@ -61,6 +62,7 @@ impl Admitted {
         admitted
     }
 
+    /// Forgets the access of principals whose ARN names another account.
     /// A role of another account is in no state of this bucket, whatever its name is.
     pub(super) fn set_account(&mut self, account: &str) {
         for accesses in self.accesses.values_mut() {
@@ -68,10 +70,12 @@ impl Admitted {
         }
     }
 
+    /// Says whether one of the principals may be among the hashes of what a neighbour records.
     pub(super) fn may_be_among(&self, recorded: &[Hash]) -> bool {
         !self.hashes.is_empty() && recorded.iter().any(|hash| self.hashes.contains(hash))
     }
 
+    /// Returns the keys and data stores (`stack/LogicalId`) to which the principal has access.
     pub(super) fn stores_of(&self, principal: &Identity) -> impl Iterator<Item = &String> {
         self.accesses.get(principal).into_iter().flatten().map(|access| &access.store)
     }
@@ -93,6 +97,7 @@ fn principals(row: &Row) -> Vec<Row> {
     found
 }
 
+/// Adds to `found` the IAM roles, users and groups whose ARNs are in an `Allow` statement, also of a policy that is a text.
 /// A statement names a principal in `Principal`, or in a condition for `aws:PrincipalArn`.
 /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html>
 fn add_allowed(value: &Value, is_allowed: bool, found: &mut Vec<Row>) {
@@ -119,6 +124,7 @@ fn add_allowed(value: &Value, is_allowed: bool, found: &mut Vec<Row>) {
     }
 }
 
+/// Returns a row for the IAM role, user or group `id`, or `None` if `said` names no such kind.
 /// `said` begins with its kind, as the property `Roles` and the resource `role/api` do.
 fn principal(said: &str, id: &str) -> Option<Row> {
     let kind = KINDS.iter().find(|kind| said.get(..kind.len()).is_some_and(|start| start.eq_ignore_ascii_case(kind)))?;
@@ -126,7 +132,8 @@ fn principal(said: &str, id: &str) -> Option<Row> {
 }
 
 impl Judge<'_> {
-    /// See [`NeighbourVerdict::admitted`].
+    /// Returns the keys and data stores to which the run gives a neighbour access, unless that one is torn down with it. See
+    /// [`NeighbourVerdict::admitted`].
     pub(super) fn admitted(&self) -> BTreeMap<String, String> {
         let mut admitted = BTreeMap::new();
         for other in

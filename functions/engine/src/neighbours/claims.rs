@@ -58,6 +58,7 @@ pub struct Overlap {
 }
 
 impl Overlap {
+    /// Adds the short names of the neighbour's resources that this overlap names.
     fn with_names_in(mut self, neighbour: &StateDoc) -> Overlap {
         let users = self.needs.values().map(|found| &found.by).chain(self.admitted.values());
         let ids: BTreeSet<&str> = users.chain(self.shared.values()).chain(self.filled.values()).map(String::as_str).collect();
@@ -74,7 +75,8 @@ impl Overlap {
 }
 
 impl Claims {
-    /// From the resources that are left. `exported` are hashes of the ids that the outputs exported.
+    /// Collects what a neighbour could share or need, from the resources that are left. `exported` are hashes of the ids that the
+    /// outputs exported.
     pub fn from_nodes(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
         let mut claims = Claims {
             needable: Needable::from_nodes(nodes, region),
@@ -105,6 +107,7 @@ impl Claims {
         claims
     }
 
+    /// Sets the account of the states.
     /// Without the account of the states, an ARN of any account can name a resource whose record has no ARN.
     pub fn in_account(mut self, account: &str) -> Claims {
         self.needable.set_account(account);
@@ -112,12 +115,14 @@ impl Claims {
         self
     }
 
-    /// Without the outputs, a neighbour that reads one may mean any resource by its name.
+    /// Sets which resources each output names. Without the outputs, a neighbour that reads one may mean any resource by its name.
     pub fn with_outputs(mut self, exports: &Exports) -> Claims {
         self.needable.set_outputs(exports.outputs.clone());
         self
     }
 
+    /// Says from the index whether the neighbour may share, need or have access to something of the stack, or reads one of its
+    /// outputs.
     pub fn may_overlap(&self, neighbour: &StateSummary) -> bool {
         self.may_share(neighbour)
             || self.needable.may_be_among(&neighbour.uses)
@@ -131,6 +136,7 @@ impl Claims {
         neighbour.identities.iter().any(|hash| self.hashes.contains(hash))
     }
 
+    /// Compares the parsed state of a neighbour in `region`, and returns what it shares, needs, fills and has access to.
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
         let mut shared = BTreeMap::new();
         let mut filled = BTreeMap::new();
@@ -158,7 +164,8 @@ impl Claims {
         Overlap { filled, ..self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region)) }
     }
 
-    /// The entries of [`Overlap::filled`] for one resource of a neighbour.
+    /// Returns the entries of [`Overlap::filled`] for one resource of a neighbour: the run's resources that would empty its
+    /// folder, each with its logical ID.
     fn filled_by(&self, row: &Row) -> Vec<(String, String)> {
         let Some(theirs) = Folder::filled_by(row) else { return Vec::new() };
         let around = self.folders.iter().filter(|(_, folder)| folder.may_contain(&theirs));
@@ -191,6 +198,7 @@ impl Claims {
         self.resources.keys().flat_map(|identity| identity.names_in(text)).chain(self.needable.words_in(text)).collect()
     }
 
+    /// Builds an overlap of `shared` and `needs`, and notes which of the named resources the stack exports.
     pub(super) fn with_exports(&self, shared: BTreeMap<String, String>, needs: Uses) -> Overlap {
         let exported: BTreeSet<String> = needs.keys().filter(|id| self.exported.contains_key(*id)).cloned().collect();
         let mut needed = needs.iter().filter(|(_, found)| matches!(found.how, How::Property | How::DataKey | How::Contents));

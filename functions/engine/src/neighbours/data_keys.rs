@@ -34,6 +34,7 @@ pub struct KeyNeed<'a> {
 }
 
 impl NeighbourData {
+    /// Finds the data in a neighbour's state that needs one of the run's resources as its key or password.
     /// `state` is that of the stack `key`.
     pub fn from_state(needable: &Needable, run: &Run, key: &StackKey, state: &StateDoc) -> NeighbourData {
         let rows: Vec<Row> = state.rows().chain(state.orphaned_data()).collect();
@@ -52,6 +53,7 @@ impl NeighbourData {
 }
 
 impl DataKeys {
+    /// Adds a neighbour's data to the keys and aliases that it names, and drops what names a password.
     /// `nodes` are those of which the [`Needable`] was made. A password is needed only while the data names it.
     pub fn add(&mut self, nodes: &[Node], data: NeighbourData) {
         for (target, holder) in data.0.into_iter().filter(|(target, _)| key_name(&nodes[*target].row).is_some()) {

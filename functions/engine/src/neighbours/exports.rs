@@ -25,6 +25,7 @@ pub(super) fn exported_words(state: &StateDoc) -> impl Iterator<Item = Hash> {
     state.exported_values().chain(writers).flat_map(|value| words_in(&value))
 }
 
+/// Returns the resources (`stack/LogicalId`) that each unmasked output (`stack/Name`) names.
 /// A stack can pass on the output of a nested one, so all states count together.
 fn named_by_outputs(states: &[(&str, &StateDoc)], region: &str) -> BTreeMap<String, BTreeSet<String>> {
     let mut named = BTreeMap::new();
@@ -55,6 +56,7 @@ fn named_by_outputs(states: &[(&str, &StateDoc)], region: &str) -> BTreeMap<Stri
 }
 
 impl Exports {
+    /// Collects what the states of a run export, what their outputs name, and from which stacks they import.
     pub fn from_states<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
         let states = Vec::from_iter(states);
         let mut exports = Exports { outputs: named_by_outputs(&states, region), ..Exports::default() };

@@ -14,6 +14,7 @@ use crate::retention::needs::between::Consequence;
 /// How many entries get a warning of their own.
 const NAMED: usize = 12;
 
+/// Decides which leftovers stay because a state records or needs them, and warns of those that one only names.
 /// `needed` has every entry that stays, and `shared` those of them that a state records.
 pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> NeighbourVerdict {
     let exports = Exports::default();

@@ -33,7 +33,7 @@ struct Login {
 }
 
 impl Logins {
-    /// `own` has the identifiers of the `nodes`.
+    /// Finds the secrets outside the run that are attached to its databases. `own` has the identifiers of the `nodes`.
     pub(super) fn from_nodes(nodes: &[Node], own: &IdentifierIndex, region: &str) -> Logins {
         let (links, mut found) = (Links::among(nodes, region), Logins::default());
         for database in 0..nodes.len() {
@@ -52,6 +52,7 @@ impl Logins {
         self.secrets.set_account(account);
     }
 
+    /// Returns the hashes of the words by which a neighbour can name these secrets.
     pub(super) fn hashes(&self) -> impl Iterator<Item = Hash> {
         (0..self.logins.len()).flat_map(|n| self.secrets.hashes(n))
     }
@@ -87,6 +88,7 @@ impl Logins {
 }
 
 impl Login {
+    /// Says whether its secret is one of these resources.
     fn is_among(&self, resources: &IdentifierIndex, region: &str) -> bool {
         !resources.in_value("SecretId", &self.secret_id, region).is_empty()
     }

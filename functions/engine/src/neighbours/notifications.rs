@@ -15,7 +15,7 @@ pub(super) struct Entries {
 }
 
 impl Entries {
-    /// The entries that the resource has.
+    /// Returns the entries that a `Custom::S3BucketNotifications` has, or `None` for another type or without a bucket's name.
     pub(super) fn from_row(row: &Row) -> Option<Entries> {
         if row.resource_type != NOTIFICATIONS {
             return None;
@@ -34,11 +34,12 @@ impl Entries {
         Some(entries)
     }
 
+    /// Says whether these entries include `other`: they are on the same bucket, and are all of them or have the same logical ID.
     pub(super) fn include(&self, other: &Entries) -> bool {
         self.bucket == other.bucket && (self.logical_id.is_none() || self.logical_id == other.logical_id)
     }
 
-    /// For the index.
+    /// Hashes the bucket's notifications for the index, whoever's entries these are.
     pub(super) fn hash(&self) -> Hash {
         hash([NOTIFICATIONS, &self.bucket])
     }

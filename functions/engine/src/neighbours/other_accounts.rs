@@ -31,6 +31,7 @@ pub(crate) fn shared_with_accounts(nodes: &[Node], run: &Run) -> Reasons {
     shared
 }
 
+/// Returns, in words, another account or an organization that the policy allows more than to write, or `None` if there is none.
 fn reader(policy: &Node, own_account: &str) -> Option<String> {
     for statement in statements(&policy.row, "Allow").iter().filter(|statement| !only_writes(statement)) {
         let mut principals = json::texts(&statement["Principal"]["AWS"]);
@@ -56,6 +57,7 @@ fn reader(policy: &Node, own_account: &str) -> Option<String> {
     None
 }
 
+/// Says whether the statement has actions, and all are ones that a mere writer needs.
 fn only_writes(statement: &Value) -> bool {
     let is_write = |action: &&str| {
         let verb = action.split_once(':').map_or(*action, |(_, verb)| verb).to_ascii_lowercase();

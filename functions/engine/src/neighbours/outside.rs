@@ -39,7 +39,7 @@ pub struct Outside<'a> {
 }
 
 impl<'a> Outside<'a> {
-    /// `None` if there is none, as in most runs.
+    /// Collects the run's survivors, or returns `None` if none of them may need something outside the run, as in most runs.
     pub fn from_record(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
         let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
         let survivors = Outside::survivors(record, nodes, &links);
@@ -75,6 +75,7 @@ impl<'a> Outside<'a> {
         with_all_causes(links, retained.collect(), |node| cause(node).is_some())
     }
 
+    /// Says from the index whether a survivor may need a resource of the `other` state.
     /// The index has the names of a state's data stores, and of the others only the types.
     pub fn may_need(&self, other: &StateSummary) -> bool {
         // A resource that a neighbour needs must continue to work. It can also name a store by a word that only a grant explains.
@@ -107,7 +108,7 @@ impl<'a> Outside<'a> {
         nodes.filter(|&node| links.may_need_outside(node, |name| self.may_need_type(name))).collect()
     }
 
-    /// Keys have marks of their own.
+    /// Says whether a survivor may need a resource of this type, which is never true of a KMS type. Keys have marks of their own.
     fn may_need_type(&self, name: &str) -> bool {
         let may_need = |Survivor { node, cause }: &Survivor| {
             let own = self.nodes[*node].row.resource_type.as_str();
@@ -149,6 +150,7 @@ impl<'a> Outside<'a> {
         }
     }
 
+    /// Returns the words by which the survivors may name an entry of a list, with `ANY_ZONE` if they may need a hosted zone.
     pub(crate) fn words_for_entries(&self) -> impl Iterator<Item = Hash> {
         self.words.iter().copied().chain(self.may_need_type(ZONE).then_some(ANY_ZONE))
     }
@@ -168,7 +170,8 @@ impl<'a> Outside<'a> {
         LeftoversOfRun { entries: entries.collect(), ..LeftoversOfRun::default() }
     }
 
-    /// Like [`Outside::needed_in`], for these entries of the list of `stack`.
+    /// Returns those of the `listed` leftovers of `stack` that the survivors need, with the entries for their marks, like
+    /// [`Outside::needed_in`].
     pub fn needed_among(&self, listed: &LeftoversOfRun, lives: &Lives, stack: &str, region: &str) -> Vec<(Node, Vec<Holder>)> {
         let nodes = listed.unordered_nodes(stack, lives);
         self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()
@@ -197,6 +200,7 @@ impl<'a> Outside<'a> {
         needed.into_iter().map(|(target, holders)| (&others[target], holders)).collect()
     }
 
+    /// Returns the resource that a mark names for `node`: itself, or the target of a secret's attachment.
     /// The attachment of a secret is nothing in AWS, so no one could ask whether it is gone. Its database stands for it.
     fn standing_for(&self, node: &Node) -> Node {
         let text = |name: &str| node.row.properties.get(name).and_then(|value| value.as_str());
@@ -211,6 +215,7 @@ impl<'a> Outside<'a> {
         self.nodes.iter().find(is_target).cloned().or_else(elsewhere).unwrap_or_else(|| node.clone())
     }
 
+    /// Returns the causes for which the node survives. A custom resource has none.
     fn causes(&self, node: usize) -> impl Iterator<Item = Cause> {
         let is_resource = !ebb_catalog::is_custom_resource(&self.nodes[node].row.resource_type);
         self.survivors.iter().filter(move |survivor| is_resource && survivor.node == node).map(|survivor| survivor.cause)
@@ -254,7 +259,8 @@ impl<'a> Outside<'a> {
     }
 }
 
-/// `None` unless it is retained for this stack alone. What only stays with another resource gets its cause from that one.
+/// Returns the cause for which a resource survives, or `None` unless it is retained for this stack alone. What only stays with
+/// another resource gets its cause from that one.
 fn cause_of(row: &ResourceRecord) -> Option<Cause> {
     match Cause::from_retained_row(row)? {
         Cause::Shared if row.shared.is_some() => None,

@@ -28,7 +28,7 @@ pub struct IgnoredPrefixes {
 }
 
 impl IgnoredPrefixes {
-    /// A slash at the end of a pattern does not count, so `/` is the empty prefix.
+    /// Compiles the patterns of `IgnorePrefixes`. A slash at the end of a pattern does not count, so `/` is the empty prefix.
     pub(crate) fn patterns(patterns: &[String]) -> Result<GlobSet, Error> {
         glob::exact(&Vec::from_iter(patterns.iter().map(|pattern| pattern.trim_end_matches('/').to_owned())))
     }
@@ -37,7 +37,7 @@ impl IgnoredPrefixes {
         IgnoredPrefixes { patterns, own: own.to_owned() }
     }
 
-    /// Whether a pattern matches the prefix, or a folder that it is in.
+    /// Says whether a pattern matches the prefix, or a folder that it is in. The installation's own prefix never matches.
     pub fn contains(&self, prefix: &str) -> bool {
         let mut folders = prefix.match_indices('/').map(|(at, _)| &prefix[..at]).chain([prefix]);
         prefix != self.own && folders.any(|folder| self.patterns.is_match(folder))

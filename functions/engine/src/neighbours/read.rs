@@ -17,12 +17,13 @@ impl Read {
         Read { stack: stack.to_owned(), region: normal(region), strong: false }
     }
 
+    /// Turns each import into a read of its source stack. A `strong` read blocks that stack's teardown.
     pub(crate) fn all(imports: impl IntoIterator<Item = Import>, strong: bool) -> impl Iterator<Item = Read> {
         imports.into_iter().map(move |i| Read { stack: i.source_stack, region: normal(&i.source_region), strong })
     }
 }
 
-/// Regions of reads are compared trimmed and in lower case (cdkd).
+/// Trims a region and puts it in lower case, which is how cdkd compares the regions of reads.
 pub(crate) fn normal(region: &str) -> String {
     region.trim().to_lowercase()
 }

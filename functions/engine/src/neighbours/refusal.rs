@@ -17,6 +17,7 @@ const ROOM_OF_THE_USES: usize = 340;
 const CYCLE: &str = "It is in a cycle of stacks that need each other, so none can be deleted first";
 const HELD_IN_GOES_WITH: &str = "goesWith has no effect for a stack that is kept or protected";
 
+/// Fails with `ActiveImports` if a neighbour imports from the stack or has a use that refuses it. The error has the ways out.
 pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> Result<()> {
     let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
     let (mut needed, mut unexported) = (BTreeSet::new(), BTreeSet::new());
@@ -118,6 +119,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
     Err(RunError { used_by: Some(Box::new(used_by)), choices, ..RunResult::ActiveImports.because(message) })
 }
 
+/// Describes the use of `id` by `other`, which it names with its region and prefix only if these are not both the run's.
 fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
     let is_in_same_place = judge.is_here(other) && other.region.as_deref() == Some(judge.run.region.as_str());
     let by = if is_in_same_place { text::display(&other.stack) } else { judge.name(other) };
@@ -146,12 +148,13 @@ pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> Ru
     refusal
 }
 
+/// Returns the sentence that says which stacks use which values, with as many uses as fit.
 fn uses_in_words(run: &Run, used_by: &UsedBy) -> String {
     let uses = list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; ");
     format!("other stacks use values of {}: {uses}", text::display(&run.stack))
 }
 
-/// As many as fit into `room` bytes, and at least one.
+/// Joins as many names as fit into `room` bytes, and at least one.
 fn list(names: &BTreeSet<String>, room: usize, separator: &str) -> String {
     let lengths = names.iter().scan(0, |length, name| {
         *length += name.len() + separator.len();

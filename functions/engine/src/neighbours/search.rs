@@ -17,12 +17,13 @@ impl<'a> Search<'a> {
         Search { claims, words: BTreeSet::new(), needs: Uses::new() }
     }
 
-    /// Pieces have to overlap by more than the longest name.
+    /// Searches the next piece of the text. Pieces have to overlap by more than the longest name.
     pub fn add(&mut self, piece: &str) {
         self.words.extend(self.claims.words_in(piece));
         self.needs.extend(self.claims.needable.search(piece));
     }
 
+    /// Ends the search, and returns what all pieces together share with the stack or need of it.
     pub fn overlap(mut self) -> Overlap {
         let Overlap { shared, needs, .. } = self.claims.search(&Vec::from_iter(self.words).join("\n"));
         self.needs.extend(needs);

@@ -99,6 +99,7 @@ pub struct TagSummary {
 }
 
 impl StateSummary {
+    /// Summarises a state for the index. `region` is the one in which its resources are.
     pub fn from_state(doc: &StateDoc, region: &str) -> StateSummary {
         let (mut recorded, mut identifiers, mut entries) = (HashSet::new(), IdentifierIndex::default(), Vec::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
@@ -168,7 +169,7 @@ impl StateSummary {
         self
     }
 
-    /// Only the time and the tags, which is much faster.
+    /// Summarises only the time and the tags of a state, which is much faster.
     pub(crate) fn with_only_tags(doc: &StateDoc) -> StateSummary {
         StateSummary::read_tags(doc, |_| {})
     }
@@ -178,7 +179,7 @@ impl StateSummary {
         self.before_teardown.as_ref().map(|deployment| deployment.at).or(self.last_modified)
     }
 
-    /// Passes each resource on to `also`, so that it is parsed only once.
+    /// Summarises only the time and the tags of a state. Passes each resource on to `also`, so that it is parsed only once.
     fn read_tags(doc: &StateDoc, mut also: impl FnMut(&Row)) -> StateSummary {
         let mut tags: BTreeMap<String, TagSummary> = BTreeMap::new();
         let mut needing: Vec<(String, BTreeSet<String>)> = Vec::new();
@@ -220,14 +221,15 @@ impl StateSummary {
     }
 }
 
-/// A resource needs the tag if it has tags or can hold data, and `Tags.of` reaches it. CDK's own helpers have no tags, even if the
-/// app tags the whole stack.
+/// Says whether the resource needs the tag with the due date. A resource needs the tag if it has tags or can hold data, and
+/// `Tags.of` reaches it. CDK's own helpers have no tags, even if the app tags the whole stack.
 fn needs_due_tag(row: &Row) -> bool {
     let kind = row.resource_type.as_str();
     let is_unreachable = ebb_catalog::is_custom_resource(kind) || ebb_catalog::registry::is_untaggable(kind);
     (ebb_catalog::can_hold_data(kind) || row.tags().next().is_some()) && (!is_unreachable || may_be_table_v2(row))
 }
 
+/// Says whether the resource is a global table that CDK's `TableV2` may have made.
 /// `Tags.of` reaches the global table of a `TableV2`, but no `CfnGlobalTable`. Only the logical ID tells them apart: CDK ends it
 /// with a hash for a resource inside another construct.
 fn may_be_table_v2(row: &Row) -> bool {

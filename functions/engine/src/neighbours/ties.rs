@@ -36,6 +36,7 @@ pub struct Tie {
     pub words: String,
 }
 
+/// Returns the strongest tie of each other stack that has one.
 /// A resource that both stacks record is no tie, and neither are notifications on the same bucket: each teardown settles these.
 pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
     let judge = Judge::new(run, exports, seen);
@@ -85,6 +86,7 @@ pub fn fillers(run: &Run, seen: &[Seen]) -> BTreeSet<BTreeSet<StackRef>> {
     stacks_by_resource(run, seen, |other| other.overlap.filled.keys().collect())
 }
 
+/// Returns, for each of the `resources`, the set of other stacks under the run's prefix that have it. Equal sets count once.
 fn stacks_by_resource(run: &Run, seen: &[Seen], resources: fn(&Seen) -> Vec<&String>) -> BTreeSet<BTreeSet<StackRef>> {
     let mut by_resource: BTreeMap<&str, BTreeSet<StackRef>> = BTreeMap::new();
     for other in seen.iter().filter(|other| !other.is_inside && other.prefix == run.prefix) {

@@ -18,6 +18,7 @@ pub struct Users {
 }
 
 impl Users {
+    /// Notes which of the `seen` states use or record each leftover.
     /// `has_all` says whether `seen` has the states under all prefixes.
     pub fn among(seen: &[Seen], verdict: &NeighbourVerdict, prefix: &str, has_all: bool) -> Users {
         let mut users = Users { only_whole_prefix: (!has_all).then(|| text::display(prefix)), ..Users::default() };
@@ -51,6 +52,7 @@ impl Users {
     }
 }
 
+/// Says whether a reference counts as a use of a leftover.
 /// To watch a leftover is no use. Access is one if the leftover stays for it, as data does.
 fn is_use(how: How, stays: bool) -> bool {
     how > How::Policy || how == How::Policy && stays

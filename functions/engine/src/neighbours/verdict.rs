@@ -74,8 +74,8 @@ pub struct NeighbourVerdict {
     pub admitted: BTreeMap<String, String>,
 }
 
-/// Refuses the run if a neighbour imports a value or needs what would be deleted, or is a copy of the stack under another key.
-/// `nodes` are the resources that are left.
+/// Returns which resources stay for the neighbours, and the warnings. Refuses the run if a neighbour imports a value or needs
+/// what would be deleted, or is a copy of the stack under another key. `nodes` are the resources that are left.
 pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Result<NeighbourVerdict> {
     let judge = Judge::new(run, exports, seen);
     judge.refuse_twins(nodes)?;
@@ -160,7 +160,8 @@ impl<'a> Judge<'a> {
         Judge { run, exports, seen, producers }
     }
 
-    /// Two states of one stack: Ebb cannot tell which of them is true.
+    /// Refuses the run if a state under another key has the same stack's name and records one of its resources, other than a
+    /// setting. Of two states of one stack, Ebb cannot tell which is true.
     fn refuse_twins(&self, nodes: &[Node]) -> Result<()> {
         let is_ours = |name: &str| root_of(name) == root_of(&self.run.stack);
         // Under the run's prefix, a key with the same name is a nested stack, or the same stack in another region.
@@ -194,6 +195,7 @@ impl<'a> Judge<'a> {
         Ok(())
     }
 
+    /// Returns the consequence of each use that a neighbour makes of one of the `nodes`.
     pub(super) fn answers(&self, nodes: &[Node]) -> Vec<JudgedUse<'a>> {
         let links = Links::among(nodes, &self.run.region);
         let by_id = LazyCell::new(|| nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect::<HashMap<_, _>>());
@@ -210,6 +212,7 @@ impl<'a> Judge<'a> {
         answers
     }
 
+    /// Says whether `other` is nested in the run's stack, is torn down with it, can only be torn down later, or none of these.
     pub(super) fn relation(&self, other: &Seen) -> Relation {
         let is_family = other.tree() == tree(&self.run.stack, &self.run.region);
         match self.is_here(other) {
@@ -226,6 +229,8 @@ impl<'a> Judge<'a> {
         other.imports.iter().filter(move |_| self.is_here(other) && !other.is_inside).filter(is_ours)
     }
 
+    /// Returns what the use asks of its resource, with the reason, or `None` if its consequence is a delete, a warning or a
+    /// refusal.
     fn need(&self, JudgedUse { other, id, found, answer }: &JudgedUse<'_>) -> Option<Need> {
         let is_confirmed = ResourceId::parse(id).is_some_and(|id| self.run.confirms_id(id));
         let by = self.row_of(other, &found.by);
@@ -251,6 +256,7 @@ impl<'a> Judge<'a> {
         }
     }
 
+    /// Returns the warning that a neighbour names a resource which the run deletes all the same.
     fn warning(&self, JudgedUse { other, id, found, .. }: &JudgedUse<'_>) -> String {
         let (by, id, stack) = (self.row_of(other, &found.by), text::display(id), text::display(&self.run.stack));
         let uses = || format!("{} uses {id} in {}", self.name(other), text::display(&found.by));
@@ -274,20 +280,25 @@ impl<'a> Judge<'a> {
             .find_map(|other| other.protection.as_deref())
     }
 
+    /// Says whether the run counts on the teardown of `other`: `goesWith` names it, its state was parsed, and nothing protects
+    /// it.
     fn goes_too(&self, other: &Seen) -> bool {
         other.goes_too && other.is_parsed && self.protection(other).is_none()
     }
 
+    /// Says whether `other` is under the run's prefix, in any region.
     pub(super) fn is_here(&self, other: &Seen) -> bool {
         other.prefix == self.run.prefix
     }
 
+    /// Names the stack for people, as in `Api in us-east-1`, with its prefix if that is not the run's.
     pub(super) fn name(&self, other: &Seen) -> String {
         let region = other.region.as_deref().unwrap_or("an unknown region");
         let prefix = if self.is_here(other) { String::new() } else { format!(" under {}", shown_prefix(&other.prefix)) };
         text::display(&format!("{} in {region}{prefix}", other.stack))
     }
 
+    /// Describes the outermost stack of `other` for the output, with its prefix only if that is not the run's.
     pub(super) fn user(&self, other: &Seen) -> User {
         User {
             stack: text::display(root_of(&other.stack)),
@@ -297,18 +308,21 @@ impl<'a> Judge<'a> {
         }
     }
 
+    /// Names a neighbour's resource for people, as in `Handler of Api in us-east-1`, or only the stack if the logical ID is
+    /// empty.
     pub(super) fn row_of(&self, other: &Seen, logical_id: &str) -> String {
         if logical_id.is_empty() { self.name(other) } else { format!("{} of {}", text::display(logical_id), self.name(other)) }
     }
 }
 
 impl Seen {
+    /// Returns the region and the outermost stack, which a stack has in common with its nested stacks.
     pub(super) fn tree(&self) -> String {
         tree(&self.stack, self.region.as_deref().unwrap_or_default())
     }
 }
 
-/// A prefix as messages and `IgnorePrefixes` have it.
+/// Writes a prefix as messages and `IgnorePrefixes` have it: display-safe, and with a slash at its end.
 pub fn shown_prefix(prefix: &str) -> String {
     text::display(&format!("{prefix}/"))
 }

@@ -52,6 +52,7 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
     }
 }
 
+/// Builds the candidate for a resource that the history has seen, and notes whether Ebb can ask AWS about it.
 fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) -> Candidate {
     // A later run can also ask with the properties of a saved row.
     let identifier = if can_be_asked(row) || seen.record_at.is_some() { identifier(row, region, 0) } else { None };
@@ -98,6 +99,7 @@ fn is_still_named(own: &[Node], links: &Links<'_>, group: usize, name: &str) -> 
     false
 }
 
+/// Says whether Ebb can ask AWS about the resource by its physical ID alone.
 /// A setting or a part ends with what it belongs to, so it needs no question and no entry of its own.
 fn can_be_asked(row: &Row) -> bool {
     let name = &row.resource_type;

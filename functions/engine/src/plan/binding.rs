@@ -32,6 +32,7 @@ fn exceeded(run: &Run, more: &[String]) -> RunError {
     Refusal::BeyondPlan.because(format!("nothing was deleted: the teardown would do more than {} shows: {more}", named(run)))
 }
 
+/// Names the run's plan for a message, as `the plan {id}`.
 fn named(run: &Run) -> String {
     format!("the plan {}", run.plan.as_deref().unwrap_or_default())
 }
@@ -70,6 +71,7 @@ pub fn read(run: &Run, stored: Option<Result<RunRecord, RecordError>>) -> Result
     }
 }
 
+/// Returns, in words, the deniable options and the `confirmResources` that the run has and its plan had not.
 fn options_beyond(run: &Run, planned: &Run) -> Vec<String> {
     let had: Vec<String> = planned.options.given().map(|(name, _)| name).collect();
     let options =
@@ -122,6 +124,8 @@ pub(crate) fn refuse_for(record: &mut RunRecord, more: &[String]) {
     }
 }
 
+/// Returns why the plan does not allow the delete of `row`, or `None` if it does. `planned` is the plan's record with the same
+/// ID.
 fn beyond(row: &ResourceRecord, planned: Option<&ResourceRecord>, plan: &RunRecord) -> Option<Beyond> {
     let Some(planned) = planned else { return Some(Beyond::New) };
     if planned.foreseen.identity != row.foreseen.identity {
@@ -146,7 +150,7 @@ impl Beyond {
         format!("the plan does not allow its delete: it {}", self.words())
     }
 
-    /// For people, after the name of the resource.
+    /// Returns the reason for people, to follow the name of the resource, such as `is new`.
     pub(crate) fn words(&self) -> String {
         match self {
             Beyond::New => "is new".to_owned(),

@@ -132,6 +132,7 @@ impl RunRecord {
         Ok(())
     }
 
+    /// Returns what the run stores of its plan, or `None` if it is not bound to one.
     pub(crate) fn binding(&self) -> Option<&Binding> {
         self.foresight.as_ref()?.binding.as_ref()
     }

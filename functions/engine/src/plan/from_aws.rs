@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 use crate::delete::can_be_protected;
 use crate::{TaskOutcome, TaskResult};
 
-/// Completes the result of a check. The fence must be closed.
+/// Adds to a clear check of a dry run or a bound run whether the address is masked, an account setting is in force, or a
+/// protection is on. Returns any other result as it is. The fence must be closed.
 pub async fn complete(result: TaskResult, provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> TaskResult {
     if !(ctx.run.dry_run || ctx.run.plan.is_some()) || result.outcome != TaskOutcome::Checked(Preflight::Clear) {
         return result;
@@ -32,6 +33,7 @@ pub(super) fn has_mask(resource_type: &str, properties: &Map<String, Value>) -> 
     !is_custom_resource(resource_type) && properties.values().flat_map(json::texts).any(is_masked)
 }
 
+/// Says whether a masked value prevents the delete, by trying it. Returns `false` without a try if the fence is open.
 /// Only its delete knows which properties address a resource. With the fence closed, that ends before its first changing call, as
 /// it does when a stopped run looks for what it has deleted.
 async fn lacks_address(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
@@ -60,6 +62,7 @@ async fn add_protection(result: TaskResult, provider: &dyn Provider, resource: &
     TaskResult { reason: may_be_on.then(|| Code::Protected.into()), ..result }
 }
 
+/// Says whether AWS has a protection on that would stop the delete.
 /// Asks as a run without `removeProtection` would. With that option, a provider does not mention what the delete itself overrides,
 /// such as the protection of an Auto Scaling group's instance.
 async fn is_protected(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {

@@ -20,7 +20,8 @@ use crate::{Fate, Graph, Node, RunRecord};
 /// With this tag, CDK's `autoDeleteObjects` and `autoDeleteImages` let a handler empty the container.
 const AUTO_DELETE_TAGS: [&str; 2] = ["aws-cdk:auto-delete-objects", "aws-cdk:auto-delete-images"];
 
-/// Notes them in the first record of a dry run or a bound run. `states` are by stack.
+/// Notes the identity of each resource and the effects of its delete in the first record of a dry run or a bound run. `states`
+/// are by stack.
 pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) {
     let lives: BTreeMap<&str, Option<Value>> =
         states.iter().map(|(stack, state)| (*stack, state.member("stackInstanceId"))).collect();
@@ -63,12 +64,14 @@ fn leaves_its_pool(node: usize, record: &RunRecord, graph: &Graph, links: &Links
     is_deleted_item && !links.from(node, Link::Parent).iter().any(|&pool| is_deleted(&nodes[pool]))
 }
 
+/// Says whether the delete of a `BucketDeployment` empties a folder in a bucket outside the run.
 /// A bucket of the run has effects of its own, which say what becomes of its files.
 fn empties_folder_elsewhere(node: &Node, graph: &Graph) -> bool {
     let Some(folder) = Folder::emptied_by(&node.row) else { return false };
     node.fate.is_deleted() && !graph.nodes().iter().any(|other| folder.is_in(&other.row))
 }
 
+/// Returns a digest that tells the resource in AWS from another one under the same logical ID.
 /// Only addresses are part of it, because the digest of a weak secret would give the secret away. `life` is the ID that cdkd
 /// gives a stack when it first deploys it.
 fn identity(Node { row, .. }: &Node, region: &str, life: Option<&Value>) -> String {
@@ -86,6 +89,8 @@ fn identity(Node { row, .. }: &Node, region: &str, life: Option<&Value>) -> Stri
     text::digest(json!([name, id, parents, more, life]).to_string().as_bytes())[..16].to_owned()
 }
 
+/// Returns what the delete of a resource does to its data, such as a loss or a final snapshot. Empty if it stays or holds no
+/// data.
 fn effects(node: &Node, run: &Run) -> BTreeSet<Effect> {
     let Node { stack, row, fate, .. } = node;
     let name = row.resource_type.as_str();

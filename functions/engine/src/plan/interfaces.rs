@@ -39,6 +39,7 @@ fn last_part(id: &str) -> &str {
     id.rsplit('/').next().unwrap_or(id)
 }
 
+/// Returns the text of a plan that says how long the wait for a function's network interfaces takes, and what is faster.
 pub(super) fn why(run: &Run) -> String {
     let [usual, longest] = [LAMBDA_RELEASE_USUAL, LAMBDA_RELEASE_LONGEST].map(|seconds| duration(Millis::from(seconds) * 1000));
     let limit = duration(run.options.resource_timeout.for_type("AWS::EC2::Subnet", LONGEST_WAIT));

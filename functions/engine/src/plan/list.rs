@@ -56,6 +56,7 @@ pub fn shorten(groups: &mut Vec<EffectGroup>, max_bytes: usize) {
     });
 }
 
+/// Returns the sentence that heads the resources with this kind of effect.
 fn what(kind: EffectKind, run: &Run) -> String {
     let words = match kind {
         EffectKind::DataLost => "These are deleted with their contents",
@@ -89,6 +90,7 @@ fn what(kind: EffectKind, run: &Run) -> String {
     words.to_owned()
 }
 
+/// Returns each effect that a dry run foresees, with what it affects. Empty if the run has an error or has noted no foresight.
 fn planned(record: &RunRecord) -> Vec<Entry> {
     if record.run_error.is_some() {
         return Vec::new();
@@ -120,6 +122,7 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
     entries
 }
 
+/// Returns an effect for each orphan of the run, and for each candidate that gets an entry among the leftovers.
 fn orphans(record: &RunRecord) -> impl Iterator<Item = Entry> {
     let mut orphans = Vec::new();
     for orphan in record.traces.other_orphans() {
@@ -144,6 +147,7 @@ fn orphans(record: &RunRecord) -> impl Iterator<Item = Entry> {
     orphans.into_iter().map(|orphan| (EffectKind::Orphan, orphan))
 }
 
+/// Turns an effect of the delete of `id` into an entry of the plan. For `MayEmpty`, the entry is about the container.
 fn entry_for_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
     let kind = match effect {
         Effect::MayEmpty(container) => {
@@ -185,6 +189,7 @@ fn entry_for_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
     (kind, because(affected(record, id), why))
 }
 
+/// Returns an effect for each blocker that the delete removes, waits for or leaves, and one that counts those not listed.
 /// A blocker that refuses the delete is the guard of its resource, and an uncertain one is a warning.
 fn blockers(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<Entry> {
     let entry = |found: &Finding| {
@@ -210,6 +215,7 @@ fn blockers(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<Entry> {
     entries
 }
 
+/// Describes a resource that stays, with the reason and the option that would delete it, if there is one.
 fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
     let why = row.message.as_deref().unwrap_or("it is retained");
     let (more, option) = match &row.foreseen.offer {
@@ -236,6 +242,8 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
     Affected { option, ..retained }
 }
 
+/// Returns the effect that a log group is deleted or stays, or `None` if it has no fate of its own, or stays and is unlikely to
+/// exist.
 fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> {
     let named = Affected { name: Some(text::display(name)), ..affected(record, &group.of) };
     let stays = match group.fate(record) {
@@ -252,6 +260,7 @@ fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> 
     Some((EffectKind::LogGroupStays, stays))
 }
 
+/// Returns an effect for each final snapshot and for the backups that a teardown has left.
 fn copies(record: &RunRecord) -> Vec<Entry> {
     let entries = Update::from_record(record).left.into_iter().filter_map(|left| match left.kind {
         Kind::FinalSnapshot => {
@@ -264,6 +273,7 @@ fn copies(record: &RunRecord) -> Vec<Entry> {
     entries.collect()
 }
 
+/// Describes the resource `id` for a plan, display-safe and without a reason. A leftover has its physical ID as its name.
 fn affected(record: &RunRecord, id: &str) -> Affected {
     let row = record.resources.get(id);
     Affected {
@@ -275,6 +285,7 @@ fn affected(record: &RunRecord, id: &str) -> Affected {
     }
 }
 
+/// Sets the reason, shortened to `MAX_WHY`.
 fn because(affected: Affected, why: &str) -> Affected {
     Affected { why: Some(text::brief(why, MAX_WHY)), ..affected }
 }

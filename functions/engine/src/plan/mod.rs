@@ -119,7 +119,7 @@ pub struct Affected {
 }
 
 impl Affected {
-    /// The reason and the option, for people.
+    /// Returns the reason and the option that would delete the resource, for people, or `None` if there is neither.
     pub fn explanation(&self) -> Option<String> {
         let option = match self.option.as_deref() {
             None => None,

@@ -7,14 +7,15 @@ use crate::{Node, ResourceRecord, RunRecord};
 pub struct Confirmed(());
 
 impl RunRecord {
-    /// `None` unless `confirmResources` overrides the needs and the doubts about this resource.
+    /// Returns the proof that `confirmResources` overrides the needs and the doubts about this resource, or `None` if it does
+    /// not.
     pub(crate) fn confirmation(&self, node: &Node) -> Option<Confirmed> {
         self.overrides_needs_of(node).then_some(Confirmed(()))
     }
 }
 
 impl ResourceRecord {
-    /// `None` unless the request overrides a saving or a dismissal of this resource.
+    /// Returns the proof that the request overrides a saving or a dismissal of this resource, or `None` if it does not.
     pub(crate) fn confirmation_of_choice(&self) -> Option<Confirmed> {
         self.foreseen.effects.contains(&Effect::OverridesChoice).then_some(Confirmed(()))
     }

@@ -26,13 +26,13 @@ impl CriticalPath {
         Self::with(graph, known)
     }
 
-    /// With what the first record of a run has noted about the deletes.
+    /// Computes the paths with the waits for network interfaces that the first record of a run has noted about the deletes.
     pub fn foreseen(graph: &Graph, record: &RunRecord) -> Self {
         let is_late = |row: &ResourceRecord| row.foreseen.leaves_interfaces && !row.status.is_settled() && row.guard().is_none();
         Self::with_late_interfaces(graph, |node| record.resources.get(&node.id).is_some_and(is_late))
     }
 
-    /// With the time that Lambda needs to release the network interfaces of the functions that are `is_late`.
+    /// Computes the paths with the time that Lambda needs to release the network interfaces of the functions that are `is_late`.
     pub fn with_late_interfaces(graph: &Graph, is_late: impl Fn(&Node) -> bool) -> Self {
         Self::with(graph, |node| {
             let (entry, times) = known(node);
@@ -56,6 +56,7 @@ impl CriticalPath {
         places.map(|(place, _)| until_release + path.remaining_path[place]).fold(path.left(elapsed), f64::max)
     }
 
+    /// Computes each node's remaining path and its place in the order, from the types and the times that `known` gives.
     fn with(graph: &Graph, known: impl Fn(&Node) -> (&'static Type, Times)) -> Self {
         let nodes = graph.nodes().len();
         let (entries, times): (Vec<_>, Vec<_>) = graph.nodes().iter().map(known).unzip();
@@ -77,7 +78,8 @@ impl CriticalPath {
         self.left(|_| 0.0)
     }
 
-    /// The same for a graph in which some deletes are in progress. `elapsed` is the number of seconds that a node has taken so far.
+    /// Returns the typical seconds that are left, with the waits for rate limits, for a graph in which some deletes are in
+    /// progress. `elapsed` is the number of seconds that a node has taken so far.
     pub(crate) fn left(&self, elapsed: impl Fn(usize) -> f64) -> f64 {
         let mut nodes: Vec<usize> = (0..self.entries.len()).collect();
         self.sort(&mut nodes);
@@ -109,6 +111,7 @@ impl CriticalPath {
     }
 }
 
+/// Returns the catalog's entry for the node's type, and the typical times of its delete.
 fn known(Node { row, fate, .. }: &Node) -> (&'static Type, Times) {
     let entry = ebb_catalog::find(&row.resource_type);
     // A retained resource takes no time, and a nested stack is deleted with its resources.

@@ -30,6 +30,7 @@ impl KeyUse {
         &self.data_in | &self.unanswered
     }
 
+    /// Says whether the key stays only for lack of an answer.
     pub(crate) fn is_unanswered(&self) -> bool {
         self.why.is_some() && self.data_in.is_empty()
     }

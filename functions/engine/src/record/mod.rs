@@ -316,11 +316,13 @@ impl Counts {
         self.skipped + self.failed + self.blocked
     }
 
+    /// Says whether no resource was skipped, has failed or is blocked. Retained ones do not count.
     pub fn is_clean(&self) -> bool {
         self.left() == 0
     }
 
-    /// For a run for leftovers that has succeeded. It also retains entries that stand for nothing, such as a dismissed create.
+    /// Says whether a run for leftovers that has succeeded counts no resource, or has deleted none and leaves nothing in AWS.
+    /// Such a run also retains entries that stand for nothing, such as a dismissed create.
     pub fn had_nothing_to_delete(&self, still_in_aws: &crate::leftovers::Tally) -> bool {
         *self == Counts::default() || (self.deleted == 0 && still_in_aws.is_empty())
     }
@@ -341,6 +343,7 @@ impl ResourceRecord {
         self.status == Status::Waiting || self.preflight
     }
 
+    /// Sets the status, or fails if that change is illegal, and notes when the resource was settled.
     /// Every change of a status but a reopening goes through here. `status.rs` has the legal changes of both.
     pub(crate) fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
@@ -355,6 +358,7 @@ impl ResourceRecord {
         Ok(())
     }
 
+    /// Says whether a task of the current wave checks or deletes it, or asks whether it exists.
     pub(crate) fn is_in_wave(&self) -> bool {
         self.status == Status::InFlight || self.existence == Some(Existence::Asked)
     }
@@ -364,6 +368,7 @@ impl ResourceRecord {
         self.status == Status::Retained && self.existence != Some(Existence::Gone)
     }
 
+    /// Says whether its delete has begun and has not ended. A preflight check does not count.
     pub fn is_being_deleted(&self) -> bool {
         matches!(self.status, Status::InFlight | Status::InProgress) && !self.preflight
     }
@@ -390,6 +395,7 @@ impl RunRecord {
         self.add_warning(WarningKind::LostData, message);
     }
 
+    /// Adds a warning, display-safe and only once, and remembers its kind and the first warning of that kind.
     fn add_warning(&mut self, kind: WarningKind, message: &str) {
         let message = text::display(message);
         if !self.warnings.contains(&message) {
@@ -401,7 +407,7 @@ impl RunRecord {
         self.warning_kinds.entry(kind).or_insert(message);
     }
 
-    /// Returns whether one of them is new.
+    /// Adds the warnings that the record lacks, and returns whether one of them is new.
     pub fn warn_all(&mut self, caution: Caution, messages: impl IntoIterator<Item = String>) -> bool {
         let before = self.warnings.len();
         for message in messages {
@@ -446,6 +452,7 @@ impl RunRecord {
         self.run.is_of_leftovers() && row.status == Status::Retained && !row.is_retained()
     }
 
+    /// Counts the resources by result, without the leftovers that were gone before the run.
     /// Resources that are not settled count as blocked, but not in a dry run: a real run would delete them.
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
@@ -469,6 +476,7 @@ impl RunRecord {
         self.in_stack(stack).filter(move |(_, row)| row.status == Status::Deleted || left(row)).map(|(id, _)| id)
     }
 
+    /// Returns the logical IDs of a stack's waiting resources that its state gives up to another stack, but still records.
     pub fn given_up_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let given_up = |row: &ResourceRecord| row.status == Status::Waiting && row.shared_stage() == Some(SharedStage::GivenUp);
         self.in_stack(stack).filter(move |(_, row)| given_up(row)).map(|(id, _)| id)
@@ -489,6 +497,7 @@ impl RunRecord {
         self.in_stack(stack).filter(move |(_, row)| is_named(row) && !row.is_chosen_earlier).map(|(id, _)| id)
     }
 
+    /// Returns the resources of one stack, without those of its nested stacks, each with its logical ID.
     pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {
         let from = format!("{stack}/");
         self.resources.range(from..).map_while(move |(id, r)| Some((id.strip_prefix(stack)?.strip_prefix('/')?, r)))

@@ -56,7 +56,7 @@ pub(crate) fn main_type(resource_type: &str) -> &str {
 }
 
 impl<'a> Known<'a> {
-    /// `region` is that of its state.
+    /// Describes the resource that a row of a state means. `region` is that of its state.
     pub fn from_row(row: &'a Row, region: &'a str) -> Known<'a> {
         Known {
             id: "",
@@ -69,7 +69,7 @@ impl<'a> Known<'a> {
         }
     }
 
-    /// `region` is that of its list.
+    /// Describes the resource or the copy that an entry of a list of leftovers means. `region` is that of its list.
     pub fn from_entry(entry: &'a Entry, region: &'a str) -> Known<'a> {
         Known {
             id: &entry.id,
@@ -89,6 +89,7 @@ impl<'a> Known<'a> {
         self.identities.iter().copied().chain([id_hash(self.physical_id), id_hash(&short(self.physical_id))]).collect()
     }
 
+    /// Says whether the two records have an identity in common, and whether their unique IDs differ.
     pub(crate) fn likeness(&self, other: &Known<'_>) -> Likeness {
         let name = if self.identities.is_empty() || other.identities.is_empty() {
             Sameness::Unknown
@@ -100,6 +101,7 @@ impl<'a> Known<'a> {
         Likeness { name, has_other_unique_id: self.unique_id.zip(other.unique_id).is_some_and(|(own, others)| own != others) }
     }
 
+    /// Says whether two records mean the same resource. Different unique IDs rule that out, and otherwise the names decide.
     pub(crate) fn compare(&self, other: &Known<'_>) -> Sameness {
         if self.likeness(other).has_other_unique_id { Sameness::Different } else { self.compare_names(other) }
     }
@@ -123,6 +125,7 @@ impl<'a> Known<'a> {
         }
     }
 
+    /// Compares two records of one type by region and physical ID, for when one of them has no identities.
     fn compare_addresses(&self, other: &Known<'_>) -> Sameness {
         let is_same_place = self.region == other.region || ebb_catalog::is_global(self.resource_type);
         if !is_same_place || !self.has_physical_id_of(other) {
@@ -137,6 +140,7 @@ impl<'a> Known<'a> {
         if is_in_aws { Sameness::Unknown } else { Sameness::Different }
     }
 
+    /// Says whether both have the same physical ID, also if one is an ARN and the other the name in it.
     fn has_physical_id_of(&self, other: &Known<'_>) -> bool {
         let (own, others) = (self.physical_id, other.physical_id);
         let is_arn_and_name = own.starts_with("arn:") != others.starts_with("arn:");

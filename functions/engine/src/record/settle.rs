@@ -14,6 +14,7 @@ impl ResourceRecord {
         Ok(())
     }
 
+    /// Takes a resource whose delete has not begun back out of its wave.
     /// The result of a preflight check that is in flight does not count any more.
     fn forget_check(&mut self) -> Result<(), IllegalTransition> {
         if self.is_open() {
@@ -43,6 +44,7 @@ impl RunRecord {
         *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
     }
 
+    /// Gives the run an error if `changed` is one, unless it has one already.
     /// An illegal change is a bug in Ebb. The run starts no more deletes, because one of them may be wrong.
     pub(crate) fn stop_if_illegal(&mut self, id: &str, changed: Result<(), IllegalTransition>) {
         if let Err(illegal) = changed {

@@ -23,6 +23,7 @@ pub enum Status {
 }
 
 impl Status {
+    /// Says whether the run is done with the resource: it is deleted, retained, skipped, failed or blocked.
     pub fn is_settled(self) -> bool {
         !matches!(self, Status::Waiting | Status::InFlight | Status::InProgress)
     }
@@ -45,6 +46,7 @@ pub(crate) struct IllegalTransition {
     pub to: Status,
 }
 
+/// Returns `to` if a resource may change to it from the status `from`, and otherwise an error.
 pub(crate) fn transition(from: Status, to: Status) -> Result<Status, IllegalTransition> {
     use Status::{Blocked, Deleted, Failed, InFlight, InProgress, Retained, Skipped, Waiting};
     match (from, to) {
@@ -60,6 +62,7 @@ pub(crate) fn transition(from: Status, to: Status) -> Result<Status, IllegalTran
     }
 }
 
+/// Fails unless a resource with this status may be reopened, which a skipped or failed one may only if it got no call.
 /// The one way back to `Waiting` for a settled resource: a later cause may replace a decision, but not what a delete has done.
 pub(crate) fn reopening(from: Status, was_called: bool) -> Result<(), IllegalTransition> {
     match from {

@@ -162,6 +162,8 @@ pub struct Task {
 }
 
 impl Task {
+    /// Says whether the task is a preflight check or the check of something that stays. `CheckAndDelete` and `CheckExists` are
+    /// neither.
     pub fn is_preflight(&self) -> bool {
         matches!(self.mode, TaskMode::Check | TaskMode::CheckRetained(_))
     }

@@ -46,6 +46,7 @@ pub(super) enum Form<'a> {
 }
 
 impl<'a> Mention<'a> {
+    /// Returns a mention of `word`, without its leading slashes, and with no region or account.
     pub(super) fn new(word: &'a str, form: Form<'a>) -> Self {
         // The ARN of a parameter leaves out the slash that its name begins with.
         Mention { word: word.trim_start_matches('/'), form, region: None, account: None }
@@ -78,6 +79,8 @@ impl<'a> Mention<'a> {
     }
 }
 
+/// Adds to `found` all that may name a resource in `text`: names, members of JSON, dynamic references, ARNs, URLs and generated
+/// IDs.
 pub(super) fn in_text<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     if text.len() <= LONGEST_NAME && !text.contains(['\n', '{']) && !text.starts_with("arn:") {
         names(text, found);
@@ -102,6 +105,7 @@ pub(super) fn in_text<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     }
 }
 
+/// Adds what a `ResourceId` names, if that is an ECS service with its cluster, a database cluster or a function.
 /// The `ResourceId` of Application Auto Scaling is the end of an ARN. That of a service has its cluster: `service/shop/api`.
 /// <https://docs.aws.amazon.com/autoscaling/application/APIReference/API_RegisterScalableTarget.html>
 pub(super) fn in_resource_id<'a>(resource: &'a str, found: &mut Vec<Mention<'a>>) {
@@ -118,7 +122,7 @@ pub(super) fn in_resource_id<'a>(resource: &'a str, found: &mut Vec<Mention<'a>>
     found.extend([Some(arn), whole_of(&arn)].iter().flatten().filter_map(Mention::from_arn));
 }
 
-/// The text as a name, as a list of names, and as an ID such as `table/orders` or `bucket/prefix`.
+/// Adds mentions of the text as a name, as a list of names, and as an ID such as `table/orders` or `bucket/prefix`.
 fn names<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     for name in text.split(',').map(str::trim).filter(|name| !name.is_empty()) {
         found.push(Mention::new(name, Form::Name { said: "" }));
@@ -129,6 +133,7 @@ fn names<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     }
 }
 
+/// Says whether the mention is a name, and the text itself has a word for its type.
 /// The property says what the whole text is, not what a part of it is.
 fn is_said(mention: &Mention<'_>) -> bool {
     matches!(mention.form, Form::Name { said } if super::nouns::means_a_type(said)) && !mention.word.is_empty()
@@ -142,7 +147,7 @@ fn whole_of<'a>(arn: &Arn<'a>) -> Option<Arn<'a>> {
     Some(Arn { resource: &resource[..name + resource[name..].find(separators)?], ..*arn })
 }
 
-/// A text without blanks, quotes and ARNs.
+/// Adds the buckets, queues, host names and generated IDs in `chunk`, which is a text without blanks, quotes and ARNs.
 fn plain<'a>(chunk: &'a str, found: &mut Vec<Mention<'a>>) {
     let is_in_word = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
     let buckets = chunk.split("s3://").skip(1).filter_map(|rest| rest.split(|c| !is_in_word(c) && c != '.').next());
@@ -170,6 +175,8 @@ fn plain<'a>(chunk: &'a str, found: &mut Vec<Mention<'a>>) {
     }
 }
 
+/// Returns what a host name of AWS with its path names: a bucket, a repository, an API, or else the host itself if it is one
+/// resource's.
 fn in_host<'a>(host: &'a str, path: &'a str) -> Vec<Mention<'a>> {
     let address = |word, service| Mention::new(word, Form::Address { service });
     if let Some((bucket, _)) = host.rsplit_once(".s3.").or_else(|| host.rsplit_once(".s3-")) {
@@ -195,11 +202,13 @@ pub(crate) fn is_host_of_resource(value: &str) -> bool {
     own_host(&value.trim_end_matches('.').to_ascii_lowercase()).is_some()
 }
 
+/// Says whether the path begins with `/aws/`.
 /// A log group such as `/aws/lambda/Api` does not need the function after which it is named.
 fn is_named_by_aws(path: &str) -> bool {
     path.starts_with("/aws/")
 }
 
+/// Says whether the word looks like an ID that AWS has generated.
 /// The ID of a user pool is its region and nine characters, which need not have a digit.
 pub(super) fn looks_generated(word: &str) -> bool {
     is_generated(word) || word.split_once('_').is_some_and(|(region, id)| id.len() >= 8 && is_region(region))

@@ -71,7 +71,7 @@ impl IdentifierIndex {
         index
     }
 
-    /// Returns its position.
+    /// Adds a resource of a state in `region` to the index, and returns its position.
     pub(crate) fn add(&mut self, row: &Row, region: &str) -> usize {
         let (n, target) = (self.targets.len(), Nameable::from_row(row, region));
         target.words.iter().for_each(|indexed| self.by_word.entry(indexed.word.to_ascii_lowercase()).or_default().push(n));
@@ -79,7 +79,7 @@ impl IdentifierIndex {
         n
     }
 
-    /// Without the account, an ARN of any account fits a resource whose record has no ARN.
+    /// Sets the account of the states. Without the account, an ARN of any account fits a resource whose record has no ARN.
     pub(crate) fn set_account(&mut self, account: &str) {
         self.account = Some(account.to_owned());
     }
@@ -116,6 +116,8 @@ impl IdentifierIndex {
         references
     }
 
+    /// Says what shows that the mention means `target`: only a name that a person chose, or an ID. A dynamic reference counts as
+    /// an ID.
     fn evidence<'a>(&self, &PlacedMention { mention, at }: &PlacedMention<'a>, target: usize) -> Evidence<'a> {
         let mut words = self.targets[target].words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
         match mention.form {
@@ -153,6 +155,8 @@ impl IdentifierIndex {
         targets.flat_map(|target| self.with_name(&texts, target, own)).collect()
     }
 
+    /// Returns a reference for each text that has a name of `target` as a whole word, or its folder, unless `own` has that word,
+    /// too.
     fn with_name<'a>(&self, texts: &[Text<'a>], target: usize, own: Option<&IdentifierIndex>) -> Vec<Reference<'a>> {
         let is_own = |name: &str| own.is_some_and(|own| own.by_word.contains_key(&name.to_ascii_lowercase()));
         let Nameable { resource_type, words, .. } = &self.targets[target];
@@ -193,13 +197,14 @@ impl IdentifierIndex {
         self.foreign(row, region, |_| true)
     }
 
-    /// Those of these words with which it may need something.
+    /// Returns the hashes of those words for resources of other states with which `row` may need something, and not only watch or
+    /// grant it.
     pub(crate) fn foreign_needs(&self, row: &Row, region: &str) -> Vec<Hash> {
         self.foreign(row, region, |found| found.at.sense == Sense::Needs)
     }
 
-    /// Whether one of those words can mean a resource of a type that `is_wanted` takes. A plain word means only what its property
-    /// says: `HASH` in the `KeyType` of a table may be a key, but no secret.
+    /// Says whether a word with which `row` may need something in another state can mean a resource of a type that `is_wanted`
+    /// takes. A plain word means only what its property says: `HASH` in the `KeyType` of a table may be a key, but no secret.
     pub(crate) fn may_need_foreign(&self, row: &Row, region: &str, is_wanted: impl Fn(&str) -> bool) -> bool {
         let counts = |PlacedMention { mention, at }: &PlacedMention<'_>| {
             let may_be_generated = mention.word.contains(['-', '/']) && !ebb_model::is_region(mention.word);
@@ -209,6 +214,7 @@ impl IdentifierIndex {
         !self.foreign(row, region, counts).is_empty()
     }
 
+    /// Hashes the mentions in `row` that pass `counts`, may name a resource, and mean none of this index.
     fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&PlacedMention<'_>) -> bool) -> Vec<Hash> {
         let texts = texts::in_row(row);
         let mut found = in_texts(&texts);
@@ -224,6 +230,8 @@ impl IdentifierIndex {
         foreign.map(|found| hash_of(found.mention.word)).collect()
     }
 
+    /// Returns the positions of the resources that a mention means. `texts` are all those of its resource, in which a parent may
+    /// be named.
     fn meant<'a>(&'a self, found: &'a PlacedMention<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {
         let PlacedMention { mention, at } = found;
         let place = Place { region, account: self.account.as_deref() };
@@ -262,6 +270,7 @@ pub(crate) fn names_in(row: &Row) -> BTreeSet<&str> {
     in_texts(&texts).iter().map(|found| found.mention.word).collect()
 }
 
+/// Hashes a word for the index, in lower case.
 pub(crate) fn hash_of(word: &str) -> Hash {
     hash([word.to_ascii_lowercase().as_str()])
 }
@@ -271,11 +280,13 @@ pub(crate) fn names_type(property: &str, resource_type: &str) -> bool {
     nouns::means(property, resource_type)
 }
 
-/// The same for a property that is known to name the container. A group of DNS records can name its zone in each of them.
+/// Says whether a property that is known to name the container says that its resource is in it. A group of DNS records can name
+/// its zone in each of them.
 pub(crate) fn says_where(property: &str, container_type: &str) -> bool {
     names_type(property, container_type) || container_type == "AWS::Route53::HostedZone"
 }
 
+/// Returns all mentions in the texts, each with the text in which it stands.
 fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
     let (mut all, mut mentions) = (Vec::new(), Vec::new());
     for &at in texts {
@@ -317,15 +328,18 @@ fn zones(row: &Row) -> Vec<PlacedMention<'_>> {
     found
 }
 
+/// Says whether `word` is in the text with no letter, digit, `-` or `_` next to it.
 fn has_word(text: &str, word: &str) -> bool {
     has(text, word, "-_", "-_")
 }
 
+/// Says whether the text has `name` on its own.
 /// Unlike a word, a name is no part of a path, an ARN or a file name: `/orders` and `orders.handler` do not name a table.
 fn has_name(text: &str, name: &str) -> bool {
     text.strip_prefix('/') == Some(name) && name.contains('/') || has(text, name, "-_./:", "-_.")
 }
 
+/// Says whether the text has `word` with no letter or digit next to it, and none of these signs.
 /// `before` and `after` are the signs that would make the word a part of something longer.
 fn has(text: &str, word: &str, before: &str, after: &str) -> bool {
     let joins = |signs: &str, c: char| c.is_ascii_alphanumeric() || signs.contains(c);

@@ -16,7 +16,7 @@ const OF_PARAMETERS: [&str; 2] = ["param", "ssm"];
 /// Words in the names of variables that say where a program finds its settings.
 const OF_SETTINGS: [&str; 5] = ["cfg", "conf", "config", "configuration", "setting"];
 
-/// `LogGroup` for `AWS::Logs::LogGroup`.
+/// Returns the last part of a type: `LogGroup` for `AWS::Logs::LogGroup`.
 pub(super) fn kind_of(resource_type: &str) -> &str {
     resource_type.rsplit("::").next().unwrap_or_default()
 }
@@ -39,6 +39,7 @@ pub(super) fn is_path_of_settings(key: &str, at: &Text<'_>, name: &str, resource
     resource_type == PARAMETER && at.is_variable() && is_about_settings(key) && is_path()
 }
 
+/// Says whether `key` is `ValueFrom`, or has a noun such as `config` that says where a program finds its settings.
 pub(super) fn is_about_settings(key: &str) -> bool {
     key == "ValueFrom" || OF_SETTINGS.iter().any(|noun| has_noun(key, noun))
 }
@@ -57,12 +58,12 @@ pub(super) fn is_everyday_word(key: &str, at: &Text<'_>, resource_type: &str) ->
         }
 }
 
-/// Whether `key` can say that of any type.
+/// Says whether `key` can say that its value is a resource of any type.
 pub(super) fn means_a_type(key: &str) -> bool {
     types_meant_by(key).next().is_some()
 }
 
-/// The types of which `key` can say that.
+/// Returns the types of which `key` can say that its value is such a resource, as `TABLE_NAME` does of tables.
 pub(super) fn types_meant_by(key: &str) -> impl Iterator<Item = &'static str> {
     static BY_NOUN: LazyLock<HashMap<String, Vec<&str>>> = LazyLock::new(|| {
         let types = ebb_catalog::registry::names().chain(ebb_catalog::all().map(|known| known.name));
@@ -77,6 +78,7 @@ pub(super) fn types_meant_by(key: &str) -> impl Iterator<Item = &'static str> {
     named.chain(is_about_settings(key).then_some(PARAMETER))
 }
 
+/// Says whether `noun` is one of the `nouns` of the key, in any case.
 pub(super) fn has_noun(key: &str, noun: &str) -> bool {
     nouns(key).any(|found| found.eq_ignore_ascii_case(noun))
 }
@@ -87,12 +89,13 @@ fn nouns(key: &str) -> impl Iterator<Item = &str> {
     stems.flat_map(|stem| (0..=stem.len().saturating_sub(SHORTEST_IN_A_WORD)).map(move |at| &stem[at..]))
 }
 
+/// Returns `word` without the suffix `end`, in any case, or `None` if it has another end or nothing would be left.
 fn without<'a>(word: &'a str, end: &str) -> Option<&'a str> {
     let (stem, rest) = word.split_at_checked(word.len().checked_sub(end.len())?)?;
     (!stem.is_empty() && rest.eq_ignore_ascii_case(end)).then_some(stem)
 }
 
-/// `DBClusterName` is `DB`, `Cluster` and `Name`.
+/// Splits a name into words where its case changes, and at all but letters: `DBClusterName` is `DB`, `Cluster` and `Name`.
 fn words(name: &str) -> impl Iterator<Item = &str> {
     name.split(|c: char| !c.is_ascii_alphabetic()).flat_map(|mut rest| {
         std::iter::from_fn(move || {

@@ -20,6 +20,7 @@ pub(crate) struct GrantedPattern<'a> {
 }
 
 impl<'a> GrantedPattern<'a> {
+    /// Returns the ARNs in the grants of an IAM resource that have a wildcard in the name, and all those of Secrets Manager.
     pub(crate) fn all_in(row: &'a Row) -> Vec<GrantedPattern<'a>> {
         let mut patterns = Vec::new();
         if !row.resource_type.starts_with("AWS::IAM::") {
@@ -41,6 +42,7 @@ impl<'a> GrantedPattern<'a> {
         patterns
     }
 
+    /// Says whether the pattern matches the resource `target` with this name, and its service, region and account.
     fn fits(&self, target: &Nameable, name: &str, account: Option<&str>) -> bool {
         let Arn { service, region, account: granted, .. } = self.arn;
         // IAM's wildcard also matches a slash.
@@ -53,7 +55,8 @@ impl<'a> GrantedPattern<'a> {
 }
 
 impl IdentifierIndex {
-    /// The data stores that the variables of `row` name in that way. The `patterns` and `own` are those of its state.
+    /// Returns the data stores whose exact name is the value of a variable of `row`, and that one of the `patterns` fits. The
+    /// `patterns` and `own` are those of its state.
     pub(crate) fn by_pattern<'a>(
         &self,
         row: &'a Row,

@@ -48,16 +48,19 @@ pub(super) struct Text<'a> {
 }
 
 impl Text<'_> {
+    /// Says whether the text is in a property in which people choose the names, such as `Environment`.
     pub(super) fn is_variable(&self) -> bool {
         VARIABLES.contains(&self.property)
     }
 
+    /// Says whether the text is in the value of a secret, or in the settings that generate it.
     pub(super) fn is_in_secret(&self) -> bool {
         ["GenerateSecretString", "SecretString"].contains(&self.property)
     }
 }
 
-/// Without tags, descriptions and the resource's own name, which refer to nothing.
+/// Returns the texts in a resource's properties, each with its sense. It leaves out tags, descriptions and the resource's own
+/// name, which refer to nothing.
 pub(super) fn in_row(row: &Row) -> Vec<Text<'_>> {
     let mut found = Vec::new();
     if row.resource_type.starts_with("AWS::CDK::") {
@@ -76,6 +79,7 @@ pub(super) fn in_row(row: &Row) -> Vec<Text<'_>> {
     found
 }
 
+/// Returns the ARNs of the federated principals that a trust policy admits.
 /// A trust policy only admits its principals, but no one can assume the role through an OIDC or SAML provider that is deleted.
 /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html#principal-federated-web-identity>
 fn identity_providers(policy: &Value) -> Vec<&str> {
@@ -95,6 +99,7 @@ pub(super) fn in_value<'a>(key: &'a str, value: &'a Value) -> Vec<Text<'a>> {
     found
 }
 
+/// Says whether the property has the resource's own name, as `Name` or `TableName` has for a table. Never for a custom resource.
 pub(super) fn is_own_name(row: &Row, property: &str) -> bool {
     let kind = kind_of(&row.resource_type);
     let stem = property.strip_suffix("Name").or_else(|| property.strip_suffix("Identifier"));
@@ -102,6 +107,7 @@ pub(super) fn is_own_name(row: &Row, property: &str) -> bool {
     !ebb_catalog::is_custom_resource(&row.resource_type) && stem.is_some_and(|stem| ["", kind, last_word(kind)].contains(&stem))
 }
 
+/// Adds the texts of a property, unless it is a tag or a description. Those of one that only watches or admits get that sense.
 fn add_member<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
     let is_label =
         ["Tags", "Description", "Comment"].iter().any(|end| at.key.ends_with(end)) || ["tags", "description"].contains(&at.key);
@@ -116,6 +122,7 @@ fn add_member<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
     add(Text { sense, ..at }, value, found);
 }
 
+/// Adds every string in `value` to `found`, with its innermost key and its sense, which a policy lowers to granting or watching.
 fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
     match value {
         Value::String(text) if text.contains("\"Statement\"") => {
@@ -137,18 +144,19 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
     }
 }
 
-/// `2012-10-17` looks like a generated name.
+/// Says whether `name` is the `Version` of a policy document. `2012-10-17` looks like a generated name.
 fn is_version_of_policy(members: &Map<String, Value>, name: &str) -> bool {
     name == "Version" && members.contains_key("Statement")
 }
 
-/// Other namespaces are resources, such as those of Cloud Map.
+/// Says whether `name` is the `Namespace` of a metric. Other namespaces are resources, such as those of Cloud Map.
 fn is_of_metric(members: &Map<String, Value>, name: &str) -> bool {
     name == "Namespace" && members.contains_key("MetricName")
 }
 
-/// The variable of a container, and a parameter, have their names beside their values. A variable of CodeBuild and the
-/// attachment of a secret say in another property what they name.
+/// Returns the key that says what the member `name` is, which is mostly `name` itself. The variable of a container, and a
+/// parameter, have their names next to their values. A variable of CodeBuild and the attachment of a secret say in another
+/// property what they name.
 fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
     let sibling = |other: &str| members.get(other).and_then(Value::as_str);
     let key = match name {
@@ -161,6 +169,7 @@ fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
     key.unwrap_or(name)
 }
 
+/// Returns `Watches` for a statement that denies or has a principal, and otherwise `Grants`.
 /// Only the statements of resource policies and trust policies have a principal.
 /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html>
 fn sense_of_statement(statement: &Map<String, Value>) -> Sense {

@@ -65,6 +65,7 @@ pub(super) struct Nameable {
 }
 
 impl Nameable {
+    /// Collects the words, ARNs and regions by which others can name a resource. One without an ID of its own gets no words.
     pub(super) fn from_row(row: &Row, region: &str) -> Nameable {
         let resource_type = type_in_aws(row).to_owned();
         let service = resource_type.split("::").nth(1).unwrap_or_default().to_ascii_lowercase();
@@ -89,6 +90,7 @@ impl Nameable {
         target
     }
 
+    /// Adds the words in the physical ID. A part that is unique only within its parents counts only together with them.
     fn add_id(&mut self, row: &Row, id: &str) {
         let is_of_parent = |part: &&str| {
             let mut others =
@@ -119,6 +121,7 @@ impl Nameable {
         }
     }
 
+    /// Adds the ARNs, host names and generated IDs among the attributes that name the resource itself.
     fn add_attributes(&mut self, row: &Row) {
         let id = row.physical_id.as_deref().unwrap_or_default();
         for (name, value) in row.attributes.iter().filter_map(|(name, value)| Some((name.as_str(), value.as_str()?))) {
@@ -142,6 +145,7 @@ impl Nameable {
         }
     }
 
+    /// Adds one of the resource's own ARNs with its words, and takes the account and the region from the first one.
     fn add_arn(&mut self, row: &Row, arn: &Arn<'_>) {
         let Some(Mention { word, form, region, account }) = Mention::from_arn(arn) else { return };
         let Form::Arn { service, resource } = form else { return };
@@ -172,6 +176,7 @@ impl Nameable {
         }
     }
 
+    /// Adds a name of the resource: as generated if nothing else can have it, and otherwise as chosen.
     fn name(&mut self, row: &Row, word: &str) {
         self.add_word(word, if is_unique(row, word) { WordKind::Generated } else { WordKind::Chosen });
     }
@@ -214,11 +219,13 @@ impl Nameable {
             && account.zip(mention.account).is_none_or(|(own, named)| own == named)
     }
 
+    /// Says whether `key` shows that `name` is a resource of this type: by its noun, or as the path of a program's settings.
     fn is_meant_by(&self, key: &str, at: &Text<'_>, name: &str) -> bool {
         means(key, &self.resource_type) && !is_everyday_word(key, at, &self.resource_type)
             || is_path_of_settings(key, at, name, &self.resource_type)
     }
 
+    /// Says whether the resource is in `region`, which is always true of a global one.
     /// In a policy, the region of an ARN can have wildcards.
     /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_resource.html>
     pub(super) fn is_in(&self, region: &str) -> bool {
@@ -233,6 +240,7 @@ impl Nameable {
         self.regions.iter().any(|own| own == region)
     }
 
+    /// Says whether the resource belongs to the service that has this name in ARNs.
     pub(super) fn is_of(&self, service: &str) -> bool {
         self.service == service || IN_ARNS.contains(&(&self.service, service))
     }
@@ -246,6 +254,7 @@ pub(super) struct Place<'a> {
     pub(super) account: Option<&'a str>,
 }
 
+/// Returns the type of what the row stands for in AWS, which is its own type with one exception.
 /// The handler of CDK's `OpenIdConnectProvider` makes a provider in IAM, and answers with its ARN.
 /// <https://github.com/aws/aws-cdk/blob/v2.200.0/packages/@aws-cdk/custom-resource-handlers/lib/aws-iam/oidc-handler/index.ts>
 fn type_in_aws(row: &Row) -> &str {
@@ -269,6 +278,7 @@ fn own_id(row: &Row) -> Option<&str> {
     (!is_borrowed && ebb_catalog::registry::setting(name).is_none()).then_some(id)
 }
 
+/// Says whether only this resource can have `word`, because AWS or cdkd has generated it.
 /// A name in the template only looks generated: a topic and a bucket can both be `logs-123456789012`. For a store, that is enough.
 fn is_unique(row: &Row, word: &str) -> bool {
     let name = row.resource_type.as_str();

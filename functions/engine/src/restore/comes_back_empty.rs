@@ -12,6 +12,7 @@ use crate::leftovers::{LOG_GROUP, noun};
 const GROUP_OF_USERS: &str = "AWS::Cognito::UserPoolGroup";
 
 impl LastLife<'_> {
+    /// Names, for people, the data of these teardowns that has left nothing behind and is in no state again.
     /// `teardowns` are those since the stack's last successful deployment. A later one lacks what an earlier one has deleted.
     pub fn comes_back_empty(&self, teardowns: &[RunRecord]) -> Vec<String> {
         let mut lost = BTreeMap::new();

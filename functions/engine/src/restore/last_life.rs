@@ -29,7 +29,7 @@ pub struct LastLife<'a> {
 }
 
 impl<'a> LastLife<'a> {
-    /// The latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
+    /// Finds the latest life that had a successful deployment. If cdkd's events show none, each logical ID has its latest entry.
     pub fn find(stack: &'a str, all: &'a [Entry], listed: &'a [Entry], since: &'a Since) -> Self {
         // After its import, the life must not give way to an older one.
         let imported = listed.iter().filter(|entry| since.records(entry));
@@ -47,7 +47,7 @@ impl<'a> LastLife<'a> {
         LastLife { stack, all, entries, listed, since, last_push, names: ShortNames::among(stack, all.iter().map(Entry::named)) }
     }
 
-    /// `table Orders`.
+    /// Names the entry for people, such as `table Orders`.
     pub fn name_of(&self, entry: &Entry) -> String {
         entry.with_noun(&self.names.short_name(self.stack, &entry.id))
     }
@@ -66,6 +66,7 @@ impl<'a> LastLife<'a> {
         fits.then(|| (entry.origin().1.to_owned(), entry.physical_id.clone()))
     }
 
+    /// Returns how to deploy the stack again with its data: what to save, import and undo, and what does not come back. Returns
     /// `None` if the life has left no data, and nothing in the way that an import could take.
     pub fn with_data(&self) -> Option<WithData> {
         let own = self.own();
@@ -161,11 +162,13 @@ impl<'a> LastLife<'a> {
         self.other_data().into_iter().filter(|entry| !self.is_of_other_life(entry)).map(|entry| self.name_of(entry)).collect()
     }
 
+    /// Names the buckets of this life that a push can delete. Empty once a push has succeeded.
     pub fn exposed(&self) -> Vec<String> {
         let is_exposed = |entry: &&Entry| entry.is_exposed_to_push() && self.last_push != LastPush::Succeeded;
         self.own().into_iter().filter(is_exposed).map(|entry| self.name_of(entry)).collect()
     }
 
+    /// Names the listed buckets that a later push has taken over and dropped again.
     pub fn deleted_since(&self) -> Vec<String> {
         self.all.iter().filter(|entry| self.since.has_deleted(entry)).map(|entry| self.name_of(entry)).collect()
     }
@@ -203,12 +206,14 @@ impl<'a> LastLife<'a> {
         groups
     }
 
+    /// Returns the listed data that is not this life's own, without what is pending deletion or was deleted since.
     fn other_data(&self) -> Vec<&'a Entry> {
         let own = self.own();
         let data = self.all.iter().filter(|entry| entry.sort() == Sort::Data && entry.kind != Kind::PendingDeletion);
         data.filter(|entry| !own.contains(entry) && !self.since.has_deleted(entry)).collect()
     }
 
+    /// Says whether an entry that is not this life's own shows another life, and not a failed deployment.
     fn is_of_other_life(&self, entry: &Entry) -> bool {
         shows_a_life(entry, self.stack) && !entry.is_of_failed_deployment()
     }
@@ -223,20 +228,25 @@ impl<'a> LastLife<'a> {
         latest.into_values().filter(|entry| !self.since.has_deleted(entry)).collect()
     }
 
+    /// Says whether `cdkd import` can take the entry: the outermost template had it, it has a physical ID, and it is no custom
+    /// resource, nested stack or log group of a function.
     fn can_be_imported(&self, entry: &Entry) -> bool {
         let has_id = !entry.physical_id.is_empty() && !is_custom_resource(&entry.resource_type);
         is_of_template(entry, self.stack) && has_id && entry.nested_stack().is_none() && function_of(entry).is_none()
     }
 
+    /// Says whether the entry can be imported, and the stack has not deployed its logical ID again.
     fn is_in_import(&self, entry: &Entry) -> bool {
         self.can_be_imported(entry) && !self.has_new_copy(entry)
     }
 
+    /// Says whether the entry's stack has a resource with its logical ID again.
     fn has_new_copy(&self, entry: &Entry) -> bool {
         let (stack, logical_id) = entry.origin();
         self.since.states.get(stack).is_some_and(|state| state.contains(logical_id))
     }
 
+    /// Names data that no import brings back, with the reason in parentheses unless it is a snapshot or backups.
     fn why_not_restored(&self, entry: &Entry) -> String {
         let why = match entry.origin().0 {
             _ if entry.is_copy() => "",
@@ -246,8 +256,8 @@ impl<'a> LastLife<'a> {
         self.name_of(entry) + why
     }
 
-    /// A logical ID would also save the copies of other lives, for good. The name of an entry ends with its import, but a restore may
-    /// save its data again after that.
+    /// Returns the name with which `ebb save` saves only this entry. A logical ID would also save the copies of other lives, for
+    /// good. The name of an entry ends with its import, but a restore may save its data again after that.
     fn name_to_retain(&self, entry: &Entry) -> String {
         let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
         if has_namesake && self.is_in_import(entry) && is_argument(&entry.physical_id) {
@@ -264,6 +274,7 @@ fn old_key(bucket: &Entry, life: &[&Entry]) -> Option<String> {
     life.iter().find(is_its_key).map(|key| key.physical_id.clone())
 }
 
+/// Returns the entry's name for `ebb save --undo`: its physical ID, or else its logical ID.
 /// The name in AWS cannot mean other data. If `ebb` would misread it, the import has given the data its logical ID.
 fn name_to_undo(entry: &Entry) -> String {
     if is_argument(&entry.physical_id) { entry.physical_id.clone() } else { entry.origin().1.to_owned() }
@@ -274,23 +285,27 @@ fn is_of_template(entry: &Entry, stack: &str) -> bool {
     entry.kind == Kind::Retained && !entry.facts.was_candidate && entry.origin().0 == stack && !entry.id.contains('@')
 }
 
+/// Says whether the entry is a sign of a life: the template had it, and it is no log group, custom resource or setting of the
+/// account.
 fn shows_a_life(entry: &Entry, stack: &str) -> bool {
     let is_thing = entry.resource_type != LOG_GROUP && !is_custom_resource(&entry.resource_type);
     is_of_template(entry, stack) && is_thing && !comes_back_by_itself(entry)
 }
 
+/// Says whether the entry is a function's log group or a setting of the account.
 /// A deployment sets a setting of the account again, and gives a function its log group. An import would record the name of that
 /// group unresolved, so that each later push would try to replace it.
 fn comes_back_by_itself(entry: &Entry) -> bool {
     function_of(entry).is_some() || ebb_catalog::is_account_setting(&entry.resource_type)
 }
 
-/// For the log group of a function.
+/// Returns the name of the function whose log group the entry is, or `None` for any other entry.
 fn function_of(entry: &Entry) -> Option<&str> {
     if entry.resource_type == LOG_GROUP { entry.physical_id.strip_prefix("/aws/lambda/") } else { None }
 }
 
 impl Entry {
+    /// Says whether a failed or cancelled deployment has left it. An orphan that was no candidate counts, too.
     fn is_of_failed_deployment(&self) -> bool {
         let is_rolled_back = self.facts.last_seen == Some(ebb_model::cdkd::history::LastSeen::RolledBack);
         let is_unproven = self.kind == Kind::Orphan && !self.facts.was_candidate;

@@ -25,6 +25,7 @@ pub struct Since {
 }
 
 impl Since {
+    /// Says how far the stack has come back: whether it is undeployed, has imported its data, or is deployed.
     /// `listed` is the whole list. A sweep of leftovers takes imported data off it, so saved data is a sign of an import, too.
     pub fn comeback(&self, stack: &str, listed: &[Entry], has_saved: bool) -> Comeback {
         let Some(state) = self.states.get(stack).filter(|state| state.resource_count() > 0) else { return Comeback::Undeployed };
@@ -42,6 +43,7 @@ impl Since {
         }
     }
 
+    /// Says how the last push since the teardown has ended.
     /// A push that fails after a successful one counts only if it has asked for the name of one of the `entries`.
     pub(super) fn last_push(&self, stack: &str, entries: &[&Entry]) -> LastPush {
         let later = PastRun::after_last_success(&self.runs);
@@ -66,6 +68,7 @@ impl Since {
         state.is_some_and(|state| state.rows().any(|row| row.physical_id.as_deref() == Some(physical_id)))
     }
 
+    /// Says whether a push after the teardown has taken over the entry's bucket and dropped it again.
     /// Ebb assumes that the template still has the policy of then.
     pub(super) fn has_deleted(&self, entry: &Entry) -> bool {
         let later = self.runs_of_all_lives.iter().filter(|run| run.id > entry.run_id);
@@ -102,6 +105,7 @@ impl Since {
         saved
     }
 
+    /// Returns the name of deployed data for `ebb save --undo`: its physical ID if that can be an argument, or else its short ID.
     fn name_to_undo<'n>(stack: &'n str, Node { id, row, .. }: &'n Node) -> &'n str {
         let name = row.address().ok().filter(|name| is_argument(name) && !row.is_nested_stack());
         name.unwrap_or(short_id(stack, id))
@@ -115,6 +119,7 @@ impl Spared {
     }
 }
 
+/// Says whether a create of the run may have failed because one of the entries has its name.
 /// A renamed construct can ask for the old name, and the event of its failure does not have that name.
 fn has_failed_at(run: &PastRun, entries: &[&Entry]) -> bool {
     for create in run.tried_creates().iter().filter(|create| create.physical_id.is_none()) {

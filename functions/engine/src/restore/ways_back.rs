@@ -113,6 +113,7 @@ pub struct OldLogs {
 }
 
 impl WaysBack {
+    /// Says whether there is anything to tell: a way back, an import, a rollback, saved or deleted data, or old logs.
     /// Without this, the stack matters only as a part of a preview.
     pub fn has_advice(&self) -> bool {
         let has_way = self.with_data.is_some() || self.without_data.is_some() || self.comeback == Comeback::Imported;
@@ -202,6 +203,7 @@ impl WaysBack {
         self.with_data.as_ref().is_some_and(|way| !way.import.is_empty())
     }
 
+    /// Returns when the stack was torn down, or 0 if that is not known or the answer has no `for_restore`.
     pub fn torn_down_at(&self) -> Millis {
         self.for_restore.as_ref().map_or(0, |facts| facts.torn_down_at)
     }

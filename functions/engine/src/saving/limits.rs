@@ -10,6 +10,7 @@ use crate::{Fate, Node};
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \
                         retain that, too. `ebb list` then prints the command";
 
+/// Returns what saving this deployed data does not give, for people, or `None` if there is no such limit.
 pub(super) fn limit_for_deployed(Node { stack, row, .. }: &Node, is_enclosed: bool) -> Option<String> {
     let mut limits = limits_for_type(stack, &row.resource_type, Fate::recorded(row).is_deleted());
     if is_enclosed {
@@ -18,6 +19,7 @@ pub(super) fn limit_for_deployed(Node { stack, row, .. }: &Node, is_enclosed: bo
     in_one_text(&limits)
 }
 
+/// Returns what saving this leftover does not give, for people, or `None` if there is no such limit, as for a snapshot.
 pub(super) fn limit_for_leftover(entry: &Entry) -> Option<String> {
     if entry.is_copy() {
         return None;
@@ -25,6 +27,7 @@ pub(super) fn limit_for_leftover(entry: &Entry) -> Option<String> {
     in_one_text(&limits_for_type(entry.origin().0, &entry.resource_type, !entry.is_retained_by_its_stack()))
 }
 
+/// Returns a sentence for each limit of saving that follows from the type, its policy, or a nested stack.
 fn limits_for_type(stack: &str, resource_type: &str, has_policy_delete: bool) -> Vec<String> {
     let mut limits = Vec::new();
     if resource_type == "AWS::S3::Bucket" && has_policy_delete {
@@ -41,6 +44,7 @@ fn limits_for_type(stack: &str, resource_type: &str, has_policy_delete: bool) ->
     limits
 }
 
+/// Joins the limits into one text, or returns `None` if there is none.
 fn in_one_text(limits: &[String]) -> Option<String> {
     (!limits.is_empty()).then(|| limits.join(". Also, "))
 }

@@ -57,6 +57,7 @@ pub struct NamedData {
 }
 
 impl StackRecords {
+    /// Adds the names of all resources of a state, and the records of those that are data.
     pub fn add_state(&mut self, stack: &str, state: &StateDoc) {
         for row in state.rows() {
             self.in_states.push(PossibleResource::from_row(stack, &row));
@@ -81,7 +82,8 @@ impl StackRecords {
         NamedData { nodes, ..NamedData::default() }
     }
 
-    /// The data of the run's `retain_resources`. An ambiguous name is an error.
+    /// Finds the data that the run's `retain_resources` name, and notes a problem for each name that means no data. An ambiguous
+    /// name is an error.
     pub fn find(&self, run: &Run, among: Among) -> Result<NamedData> {
         let run = Run { confirm_resources: Vec::new(), ..run.clone() };
         let command = (among == Among::Both).then_some("ebb save");
@@ -141,6 +143,7 @@ impl StackRecords {
         self.nodes.iter().filter(|node| nested.encloses(&node.stack)).collect()
     }
 
+    /// Returns the deployed data whose physical ID is `typed`.
     /// Only data answers to its physical ID, because a bucket's policy has that of the bucket.
     fn with_name_in_aws(&self, typed: &str) -> Vec<&PossibleResource> {
         let data = self.nodes.iter().filter(|node| node.row.address().is_ok_and(|id| id == typed));
@@ -160,7 +163,7 @@ impl StackRecords {
         if ids.len() == 1 { found } else { Vec::new() }
     }
 
-    /// Returns whether one of the candidates is data.
+    /// Adds the deployed data and the leftovers among the candidates to `named`, each once. Returns whether one of them is data.
     fn add_data(&self, named: &mut NamedData, stack: &str, candidates: &[&PossibleResource]) -> bool {
         let mut has_data = false;
         for node in self.nodes.iter().filter(|node| candidates.iter().any(|one| one.id == node.id)) {
@@ -181,6 +184,7 @@ impl StackRecords {
         has_data
     }
 
+    /// Says, for people, why the name `typed` means no data, and suggests other names if it means nothing at all.
     fn why_not(&self, stack: &str, typed: &str, candidates: &[&PossibleResource]) -> String {
         let name = verbatim(&text::brief(typed, 100));
         if let Some(other) = candidates.first() {
@@ -218,7 +222,7 @@ impl StackRecords {
         ShortNames::among(stack, self.entries.iter().map(Entry::named))
     }
 
-    /// Each resource once, also if a list still has what a state records again.
+    /// Describes the named data for people: each resource once, also if a list still has what a state records again.
     pub fn describe(&self, run: &Run, named: &NamedData) -> Vec<ChosenData> {
         let stack = run.stack.as_str();
         let deployed_names = short_names(stack, &self.in_states);
@@ -303,7 +307,7 @@ impl StackRecords {
     }
 }
 
-/// The candidates that the name number `n` of a resolved run means.
+/// Returns the candidates that the name number `n` of a resolved run means.
 fn meant<'a>(resolved: &Result<Run>, n: usize, candidates: &'a [PossibleResource]) -> Result<Vec<&'a PossibleResource>> {
     let run = resolved.as_ref().map_err(Clone::clone)?;
     Ok(candidates.iter().filter(|one| one.is_retained_by(&run.stack, &run.retain_resources[n])).collect())

@@ -33,6 +33,7 @@ pub struct RunningTeardown {
 }
 
 impl SavedData {
+    /// Collects saved leftovers together with the keys that they need.
     pub fn from_entries(stack: StackKey, entries: Vec<Entry>) -> SavedData {
         let needed = entries.iter().flat_map(|entry| &entry.facts.needs);
         let keys = needed.filter_map(|id| key_id(id)).map(str::to_owned).collect();
@@ -91,6 +92,7 @@ impl SavedData {
         ids
     }
 
+    /// Says whether `other` may be one of the saved resources, by its name.
     /// Ebb deletes by name, so a record of an earlier resource with that name counts.
     fn has(&self, other: &Known<'_>) -> bool {
         let region = &self.stack.region;
@@ -99,11 +101,12 @@ impl SavedData {
         deployed.chain(listed).any(|own| own.compare_names(other) != Sameness::Different)
     }
 
+    /// Says whether the row is a key or an alias of the saved data.
     fn has_key(&self, row: &Row) -> bool {
         key_name(row).is_some_and(|name| self.keys.contains(name))
     }
 
-    /// `deleteLogs` deletes a group without a record of it.
+    /// Returns the names of the saved log groups. `deleteLogs` deletes a group without a record of it.
     fn log_groups(&self) -> impl Iterator<Item = &str> {
         let rows = self.nodes.iter().map(|node| &node.row).filter(|row| row.resource_type == LOG_GROUP);
         let entries = self.entries.iter().filter(|entry| entry.resource_type == LOG_GROUP);

@@ -36,12 +36,13 @@ pub struct Choices<'a> {
 }
 
 impl<'a> Choices<'a> {
-    /// `saved_stack` is a nested stack around the resource that stays saved.
+    /// Begins with no choice found. `saved_stack` is a nested stack around the resource that stays saved.
     pub fn new(run: &'a Run, node: &'a Node, saved_stack: Option<&str>) -> Choices<'a> {
         let stays_saved = saved_stack.map(|id| format!("someone has saved the nested stack {id}. Undo that"));
         Choices { run, node, in_marks: Vec::new(), in_lists: Vec::new(), stays_saved }
     }
 
+    /// Says whether the undo has found a choice to end, in a mark or in a list.
     pub fn can_end(&self) -> bool {
         !self.in_marks.is_empty() || !self.in_lists.is_empty()
     }
@@ -51,7 +52,8 @@ impl<'a> Choices<'a> {
         if holder.kind.is_choice() && !holder.is_of_stack(self.run) { holder.chosen_in() } else { None }
     }
 
-    /// Adds an entry of the resource's mark.
+    /// Takes an entry of the resource's mark: adds it if it is a choice that ends, or notes why the resource stays saved.
+    /// `other_state` is the state of the stack that `other_stack` returns.
     pub fn add_holder(&mut self, found: FoundChoice, other_state: Option<&StateDoc>) {
         let FoundChoice { path, holder } = &found;
         let row = &self.node.row;
@@ -85,6 +87,7 @@ impl<'a> Choices<'a> {
         }
     }
 
+    /// Notes the saved or dismissed entries of this list that mean the resource.
     /// A list has an entry until a run finds that a state records its resource again.
     pub fn add_list(&mut self, key: &StackKey, list: &List) {
         let chosen = list.entries.iter().filter(|entry| entry.is_saved() || entry.dismissed);
@@ -94,6 +97,7 @@ impl<'a> Choices<'a> {
         }
     }
 
+    /// Says whether the entry, which is in the list of the stack `list`, surely means this deployed resource.
     fn is_listed_as(&self, entry: &Entry, list: &StackKey) -> bool {
         if self.node.row.is_nested_stack() {
             return entry.nested_stack().is_some() && entry.id == self.node.id && list.sibling(&self.run.stack) == self.run.key();
@@ -118,6 +122,7 @@ impl<'a> Choices<'a> {
         holder.meaning() == Meaning::NeededByData && holder.compare(&store) == Sameness::Same
     }
 
+    /// Describes the undo for people: what the next teardown does with the data, and in which other stacks it was saved.
     pub fn describe(&self, ChosenData { id, what, physical_id, .. }: ChosenData) -> UndoneData {
         let others = self.in_marks.iter().filter_map(|found| self.other_stack(&found.holder));
         let saved_in: BTreeSet<String> = others.map(|key| text::brief(&key.stack, 150)).collect();
@@ -129,6 +134,7 @@ impl<'a> Choices<'a> {
     }
 }
 
+/// Says, for people, what the next teardown does with the resource by its recorded policy alone.
 fn by_its_policy(node: &Node) -> &'static str {
     match Fate::recorded(&node.row) {
         Fate::Delete if node.row.is_nested_stack() => "the next teardown deletes it, with all that no DeletionPolicy retains",

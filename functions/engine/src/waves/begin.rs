@@ -24,6 +24,7 @@ fn refuses(reason: Code, message: &str) -> Preflight {
     Preflight::Refuses { reason, message: text::display(message) }
 }
 
+/// Returns the refusal for a type that Ebb cannot delete, or `None` if it can, or if only a worker can tell.
 fn no_provider(row: &Row) -> Option<Preflight> {
     let resource_type = &row.resource_type;
     // Only the worker knows whether Ebb has additional rights, so its check decides.
@@ -82,6 +83,7 @@ fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
     Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
 }
 
+/// Adds node `n` to the record: as waiting, with any refusal that the state shows, or as settled if it gets no call.
 fn add_resource(record: &mut RunRecord, graph: &Graph, links: &Links<'_>, n: usize) {
     let node = &graph.nodes()[n];
     let physical_id = node.row.physical_id.as_deref().map(text::display).unwrap_or_default();

@@ -22,9 +22,9 @@ const LONGEST_UNAVAILABLE: Millis = 10 * 60_000;
 /// How long AWS may throttle a delete before its timeout begins. A thousand REST APIs take more than eight hours.
 const LONGEST_THROTTLE: Millis = 12 * 3_600_000;
 
-/// A delete that is still in progress after its type's timeout has failed. The resource stays in the state, and AWS may still
-/// delete it. This is checked only for resources that have just `answered`: another one may have been deleted since its last
-/// poll, for example during a pause. A crash is no answer.
+/// Fails the deletes that are still in progress after their type's timeout, and notes how long the others may take. The resource
+/// stays in the state, and AWS may still delete it. This is checked only for resources that have just `answered`: another one may
+/// have been deleted since its last poll, for example during a pause. A crash is no answer.
 pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
     for node in answered {
         let in_progress = |r: &&ResourceRecord| r.status == Status::InProgress && !r.has_reason(Code::WorkerCrashed);
@@ -69,6 +69,8 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
     }
 }
 
+/// Returns the error of a delete that has taken too long: `HoldsRetained` if it is in use and a retained resource needs it, and
+/// otherwise `ResourceTimeout`.
 fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Millis) -> DeleteError {
     let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
@@ -89,13 +91,15 @@ fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, time
     DeleteError { remedy, ..DeleteError::fatal(Code::ResourceTimeout, message) }
 }
 
+/// Says whether the last answer of its delete was that the resource is in use.
 fn is_in_use(resource: &ResourceRecord) -> bool {
     let error = resource.callback_context.error.as_ref();
     error.is_some_and(|error| error.in_use && resource.reason.as_ref() == Some(&error.reason))
 }
 
-/// Blocks the resources that a failed or blocked resource needs. With `nested_too`, also settles nested stacks after their resources.
-/// That can delete their states, so it is not for a dry run, and comes only after the preflight checks.
+/// Blocks the resources that a failed or blocked resource needs. With `nested_too`, also settles nested stacks after their
+/// resources. That can delete their states, so it is not for a dry run, and comes only after the preflight checks. Returns the
+/// blocking state of every node.
 pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     helpers::settle(state);
     loop {
@@ -107,6 +111,8 @@ pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<Blockin
     }
 }
 
+/// Goes once through the graph: blocks the waiting resources that have a blocker, and with `nested_too` settles nested stacks.
+/// Returns the blocking state of every node.
 fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     let graph = state.graph;
     let mut settling = Settling { blocking_states: blocking_states(state), held: held(state), roots: HashMap::new(), state };
@@ -164,6 +170,7 @@ struct Settling<'a, 'b> {
 }
 
 impl Settling<'_, '_> {
+    /// Computes the node's blocking state again. A part that stays with its whole blocks all that it needs.
     fn update_blocking_state(&mut self, node: usize) {
         self.blocking_states[node] = match blocking_state(self.state, node, &self.blocking_states) {
             // A part must go on working. The rotation of a secret, for example, only has a `DependsOn` for its permission.
@@ -183,8 +190,8 @@ impl Settling<'_, '_> {
         direct.or_else(|| self.surviving_holder(node)).or_else(|| self.stays(node).next().map(|stay| stay.survivor.node))
     }
 
-    /// Data that was to be deleted first, and that needs `node` by a mark or by an answer of AWS. No property has to show that, and
-    /// the data can be in another nested stack.
+    /// Returns data that was to be deleted first but is blocked, failed or skipped, and that needs `node` by a mark or by an
+    /// answer of AWS. No property has to show that, and the data can be in another nested stack.
     fn surviving_holder(&self, node: usize) -> Option<usize> {
         let RunRecord { run, traces, .. } = &*self.state.record;
         if run.is_of_leftovers() {
@@ -203,6 +210,7 @@ impl Settling<'_, '_> {
         None
     }
 
+    /// Returns the reasons for which the node stays in the state with a retained, guarded or skipped resource.
     fn stays(&self, node: usize) -> impl Iterator<Item = &Stay> {
         self.held.get(&node).into_iter().flatten()
     }
@@ -219,6 +227,7 @@ impl Settling<'_, '_> {
         })
     }
 
+    /// Settles `node` as blocked by `by`, with a message that also names the resource at the start of the chain.
     fn block(&mut self, node: usize, by: usize) {
         let root = self.root_of(by);
         self.roots.insert(node, root);

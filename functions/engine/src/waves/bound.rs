@@ -47,6 +47,7 @@ pub(super) fn note_protection(state: &mut PlanState<'_>, node: usize, result: &T
     }
 }
 
+/// Refuses a bound run if its checks have found a resource that was created again after the plan.
 /// After the checks, and before their refusal: a resource that a later deployment has made again needs a new plan, and no
 /// `confirmResources`. What the checks of a dry run have found ends as in a dry run.
 pub(super) fn judge_checks(state: &mut PlanState<'_>) {
@@ -76,6 +77,7 @@ pub(super) fn refuse_more(state: &mut PlanState<'_>) {
     refuse_for(state.record, &more);
 }
 
+/// Says whether the run may delete this log group: it is bound to no plan, or its plan deletes the group, too.
 pub(super) fn allows_log_delete(record: &RunRecord, task_id: &str) -> bool {
     record.binding().is_none_or(|binding| binding.log_groups.contains(task_id))
 }
@@ -98,6 +100,7 @@ pub(super) fn holds(state: &mut PlanState<'_>, node: usize) -> bool {
     true
 }
 
+/// Names a resource with its construct path, and says why its delete is beyond the plan.
 fn words(run: &Run, id: &str, row: &ResourceRecord, beyond: &Beyond) -> String {
     let path = row.construct_path.as_deref().map_or_else(String::new, |path| format!(" ({})", text::brief(path, 100)));
     format!("{}{path} {}", text::brief(short_id(&run.stack, id), 100), beyond.words())

@@ -27,6 +27,7 @@ pub(super) fn ask(record: &mut RunRecord, context: PlanContext) -> Option<Answer
     Some(Answer { next: PlanNext::Wave, seconds: 0 })
 }
 
+/// Returns a task for each candidate about which the current wave asks.
 pub(super) fn in_flight(record: &RunRecord) -> Vec<Task> {
     let mut tasks = Vec::new();
     for candidate in with(record, Existence::Asked) {
@@ -69,6 +70,7 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: 
     has_answers
 }
 
+/// Returns the candidates whose question to AWS has this stage or answer.
 fn with(record: &RunRecord, existence: Existence) -> impl Iterator<Item = &Candidate> {
     record.traces.candidates.iter().filter(move |candidate| candidate.existence == Some(existence))
 }

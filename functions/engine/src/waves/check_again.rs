@@ -21,6 +21,7 @@ const THROTTLED: Millis = 15 * 60_000;
 /// How long Ebb asks again for a throttled list of snapshots or other data.
 const LIST_THROTTLED: Millis = 5 * 60_000;
 
+/// Returns the results, with those that have a list error turned into checks without a result while there is time.
 /// A check that only lacks such a list counts as one without a result for a while. Then it counts as it is, which retains the key.
 /// That happens before [`schedule`] would give up, so no list refuses a stack.
 pub(super) fn after_list_errors(record: &RunRecord, results: &[TaskResult]) -> Vec<TaskResult> {

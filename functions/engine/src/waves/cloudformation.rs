@@ -44,11 +44,13 @@ fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
     is_data(row) || container.is_some() || emptied_by_helper(row).is_some()
 }
 
+/// Says whether the resource is a store of a type that can hold data.
 fn is_data(row: &Row) -> bool {
     ebb_catalog::can_hold_data(&row.resource_type) && ebb_catalog::parts::is_store(&row.resource_type)
 }
 
-/// `None` if that ID could also mean another resource, as `prod` does for a stage.
+/// Returns the physical ID as CloudFormation would have it. Returns `None` if the row has none, or if that ID could also mean
+/// another resource, as `prod` does for a stage.
 fn id_in_cloudformation(row: &Row, run: &Run) -> Option<String> {
     if !is_whole_address(&row.resource_type) {
         return None;
@@ -57,6 +59,7 @@ fn id_in_cloudformation(row: &Row, run: &Run) -> Option<String> {
     Some(other_id(&row.resource_type, id, &row.attributes, run).unwrap_or_else(|| id.to_owned()))
 }
 
+/// Returns the fingerprint by which Ebb compares the resource with CloudFormation's, or `None` if it has no usable physical ID.
 fn fingerprint_of(row: &Row, run: &Run) -> Option<String> {
     let recorded = row.address().ok()?;
     let id = id_in_cloudformation(row, run);
@@ -163,7 +166,8 @@ pub(super) fn refuse_owned(state: &mut PlanState<'_>, owned: &Owned) {
     }
 }
 
-/// What a plan shows as lost if the team's own handler empties it. The data that the run deletes answers for itself.
+/// Returns the retained stores that the custom resource `node` could empty, if its handler is the team's own: what a plan shows
+/// as lost. The data that the run deletes answers for itself.
 pub(super) fn may_empty<'r>(
     run: &Run,
     graph: &Graph,
@@ -195,7 +199,8 @@ pub(super) fn needs_check(state: &PlanState<'_>, node: usize) -> bool {
         || !may_empty(run, state.graph, &state.links, |n| state.row(n), node).is_empty()
 }
 
-/// The question for the task of a node that is in flight. `rows` are those of the graph's nodes.
+/// Returns how the task of a node in flight asks whether CloudFormation owns its data, or `None` if it need not ask. `rows` are
+/// those of the graph's nodes.
 pub(super) fn question(
     record: &RunRecord,
     graph: &Graph,
@@ -222,6 +227,7 @@ pub(super) fn question(
     (!has_answer && !has_begun).then_some(OwnerQuestion::Also)
 }
 
+/// Notes whether CloudFormation has left the question unanswered, and warns if `confirmResources` overrides its claim.
 pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     if let Some(row) = state.row_mut(node) {
         row.is_owner_unknown = result.owner_doubt == Some(OwnerDoubt::NoAnswer);
@@ -233,7 +239,8 @@ pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskRe
     }
 }
 
-/// After the checks, and before the first delete.
+/// Returns the run's refusal if CloudFormation owns one of its resources, or has not answered the question about the stack. It is
+/// for after the checks, and before the first delete.
 pub(super) fn refusal(state: &PlanState<'_>) -> Option<RunError> {
     let owned = guarded::causes(state, |code| code == Code::InCloudFormation);
     if !owned.reasons.is_empty() {

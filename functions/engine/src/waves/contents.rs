@@ -33,6 +33,7 @@ pub fn count_within<'r>(container: &Row, rows: impl Iterator<Item = &'r Row>) ->
     rows.filter(|row| is_counted(&row.resource_type)).map(things).sum()
 }
 
+/// Says whether the row may be in the container: it names that one, the name cannot be read, or it names none and has no default.
 fn may_be_in(row: &Row, container: &Row) -> bool {
     // Such as `HostedZoneId`, `HostedZoneName` and `TableBucketARN`.
     let names_it = |property: &str| {
@@ -50,6 +51,7 @@ fn may_be_in(row: &Row, container: &Row) -> bool {
     named.iter().any(|value| value.as_str().is_none_or(|text| text.is_empty() || is_masked(text) || own.contains(&plain(text))))
 }
 
+/// Says whether the node is a custom resource whose handler is called, or such a one needs it, also through other resources.
 pub(super) fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {
     let (mut seen, mut next) = (vec![false; graph.nodes().len()], vec![node]);
     while let Some(n) = next.pop() {

@@ -35,6 +35,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     }
 }
 
+/// Reads from a result whether the resource exists. Anything but a clear check, also a missing result, gives `Unknown`.
 pub(super) fn answer_of(result: Option<&TaskResult>) -> Existence {
     match result.filter(|result| result.outcome == TaskOutcome::Checked(Preflight::Clear)) {
         Some(result) if result.already => Existence::Gone,
@@ -62,6 +63,7 @@ pub(super) fn ask(state: &mut PlanState<'_>, context: PlanContext) -> Option<Ans
     Some(Answer { next: PlanNext::Wave, seconds: 0 })
 }
 
+/// Returns the nodes whose question to AWS has this stage or answer.
 fn with(state: &PlanState<'_>, existence: Existence) -> Vec<usize> {
     state.rows().filter(|(_, row)| row.existence == Some(existence)).map(|(node, _)| node).collect()
 }

@@ -37,12 +37,14 @@ pub(super) fn settle_compared(state: &mut PlanState<'_>) {
     settle_compared_of(state, |_| true);
 }
 
-/// The same in every run, for the types that are checked only for what uses them. A role that someone has created again stays in
-/// the state, as the plan says, and does not refuse the stack.
+/// Does what `settle_compared` does, in every run, for the types that are checked only for what uses them. A role that someone
+/// has created again stays in the state, as the plan says, and does not refuse the stack.
 pub(super) fn settle_compared_for_holders(state: &mut PlanState<'_>) {
     settle_compared_of(state, ebb_catalog::Type::has_only_holders);
 }
 
+/// Skips or fails the resources of the types that `is_meant` takes if a check has found them unaddressable, not the recorded
+/// ones, or has had no result. Then it blocks what they need.
 fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_catalog::Type) -> bool) {
     for node in 0..state.graph.nodes().len() {
         let row = state.row(node).filter(|row| is_meant(ebb_catalog::find(&row.resource_type)));

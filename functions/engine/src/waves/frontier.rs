@@ -91,6 +91,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
     start(state, context, tasks, is_preflight, &waits)
 }
 
+/// Asks again about uses that would refuse the stack, or returns `None` if there are none to confirm.
 /// One wait, and then the checks of [`stale_uses`]. The record still has the answer of the plan before.
 fn confirm_uses(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answer> {
     let nodes = stale_uses::to_confirm(state);
@@ -161,7 +162,8 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     answer(PlanNext::Wave, 0)
 }
 
-/// What comes instead of a wave while the installation is paused or the history is full.
+/// Returns what comes instead of a wave while the installation is paused or the history is full, or `None` if the wave can start.
+/// A pause does not stop a dry run.
 pub(super) fn not_now(record: &RunRecord, context: PlanContext, tasks: usize) -> Option<Answer> {
     if context.paused && !record.run.dry_run {
         return Some(budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: PAUSED_WAIT }));
@@ -169,7 +171,7 @@ pub(super) fn not_now(record: &RunRecord, context: PlanContext, tasks: usize) ->
     budget(record, tasks)
 }
 
-/// Continues in a new segment before the history is full.
+/// Returns the answer to continue in a new segment if a wave of `tasks` would exceed the history's budget, or else `None`.
 fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
     let next = PLAN_EVENTS + WAIT_EVENTS + WAVE_EVENTS + TASK_EVENTS * tasks as u64;
     (record.events + next > EVENT_BUDGET).then_some(Answer { next: PlanNext::Again, seconds: 0 })
@@ -296,6 +298,7 @@ pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) ->
     waiting.filter(|n| graph.needed_by(*n).iter().all(|&by| blocking_states[by] != BlockingState::Open)).collect()
 }
 
+/// Returns the deletes in progress whose next poll is due, or less than `TOGETHER` away.
 fn due(state: &PlanState<'_>) -> Vec<usize> {
     let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
     state.rows().filter(|(_, r)| r.is_polled() && is_due(r)).map(|(n, _)| n).collect()

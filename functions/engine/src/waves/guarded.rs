@@ -12,6 +12,7 @@ use super::PlanState;
 const MOST_NAMED: usize = 8;
 const MOST_BYTES: usize = 800;
 
+/// Returns the refusal `Guarded`, which names the guarded resources and the options that would help.
 pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
     let Causes { reasons, message, gist } = causes(state, |_| true);
     Refusal::Guarded.because(format!("{message}. {}", what_helps(&reasons, &state.record.run))).with_gist(&gist)
@@ -24,6 +25,8 @@ pub(super) struct Causes {
     pub(super) gist: String,
 }
 
+/// Collects the guards whose codes `is_meant` takes: all codes, and a message and a gist that name the first `MOST_NAMED`
+/// resources.
 pub(super) fn causes(state: &PlanState<'_>, is_meant: impl Fn(Code) -> bool) -> Causes {
     let run = &state.record.run;
     let mut reasons = Vec::new();
@@ -46,6 +49,7 @@ pub(super) fn causes(state: &PlanState<'_>, is_meant: impl Fn(Code) -> bool) -> 
     Causes { reasons, message: summary(&each), gist: summary(&joined) }
 }
 
+/// Returns the advice for guards with these codes: the options that delete all their resources, if any do, and `skipGuarded`.
 fn what_helps(reasons: &[Code], run: &Run) -> String {
     let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option().filter(|option| run.may_offer(option))).collect();
     let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();

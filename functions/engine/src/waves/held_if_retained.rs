@@ -13,6 +13,7 @@ use crate::retention::needs::{Cause, HowItStays, Survivor, walk};
 /// A request can retain only a hundred resources, so it is enough to look at the first ones.
 const MOST: usize = 400;
 
+/// Sets `held_if_retained` for the resources that the run leaves or that have failed before, and for what those would block.
 pub(super) fn note(state: &mut PlanState<'_>) {
     let may_fail = |node: usize| state.record.remains.failed_before.contains(state.id(node));
     let left = state.rows().filter(|&(node, row)| row.guard().is_some() || is_left(row.status) || may_fail(node));
@@ -53,6 +54,7 @@ fn needed_by_guarded(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
     stays.into_iter().map(|stay| stay.node).filter(is_blocked).collect()
 }
 
+/// Returns what would stay in the state if a request retained `node`.
 /// It does not list what Ebb retains with the resource by itself, but what that blocks.
 fn held_by(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
     let can_stay = |node: usize| state.status(node).is_some_and(|status| !matches!(status, Status::Deleted | Status::Retained));

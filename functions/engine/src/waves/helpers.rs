@@ -21,7 +21,8 @@ use crate::{Graph, ResourceRecord, Status, TaskOutcome, TaskResult};
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
 
-/// The target, if the same stack records it. A nested stack could not wait for a resource of its parent.
+/// Returns the resource with which `node` disappears, a helper's target or a part's parent, if the same stack records it. A
+/// nested stack could not wait for a resource of its parent.
 pub(super) fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
     let (nodes, helper) = (graph.nodes(), &graph.nodes()[node]);
     let Some(Helper { target: Some(target), attribute, .. }) = ebb_catalog::helpers::find(&helper.row.resource_type) else {
@@ -53,15 +54,18 @@ pub(super) fn empties_what_stays(state: &PlanState<'_>, node: usize) -> bool {
         && !target(state.graph, &state.links, node).and_then(|target| state.row(target)).is_some_and(goes)
 }
 
+/// Says whether the node is CDK's helper that empties a bucket or a repository.
 pub(super) fn is_emptier(graph: &Graph, node: usize) -> bool {
     let row = &graph.nodes()[node].row;
     ebb_catalog::helpers::emptied_target(&row.resource_type, &row.properties).is_some()
 }
 
+/// Says whether the node is one of CDK's helpers that has a target.
 fn is_helper(graph: &Graph, node: usize) -> bool {
     ebb_catalog::helpers::find(&graph.nodes()[node].row.resource_type).is_some_and(|helper| helper.target.is_some())
 }
 
+/// Says whether the run is still to delete the resource: it is not settled, and no other stack records it.
 fn goes(row: &ResourceRecord) -> bool {
     !row.status.is_settled() && row.shared.is_none()
 }

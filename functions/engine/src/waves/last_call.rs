@@ -57,6 +57,7 @@ pub(super) fn give_up(state: &mut PlanState<'_>) -> bool {
 }
 
 impl ResourceRecord {
+    /// Returns since when the delete waits for its last call, or `None` if it does not wait.
     fn waits_since(&self) -> Option<Millis> {
         match self.last_call {
             Some(LastCall::Waits { since }) if self.status == Status::InProgress => Some(since),

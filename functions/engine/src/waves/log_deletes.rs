@@ -11,7 +11,8 @@ use crate::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
 use crate::record::{Answer, PlanNext};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
 
-/// What to do when no resource is left to delete. `results` are those of the step `asked`.
+/// Chooses the log groups to delete and plans their next wave, when no resource is left to delete. Answers `Finish` if there is
+/// none, and in a dry run. `results` are those of the step `asked`.
 pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult], context: PlanContext) -> Answer {
     let finish = Answer { next: PlanNext::Finish, seconds: 0 };
     if record.run_error.is_none() {
@@ -37,6 +38,7 @@ pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult]
     answer
 }
 
+/// Retains the log groups that a bound run would delete, but its plan does not.
 /// A group that has become free since the plan stays, and is listed. No state records it, so the stack can still go.
 fn keep_unplanned(record: &mut RunRecord) {
     let mut unplanned: BTreeSet<String> = BTreeSet::new();
@@ -64,7 +66,7 @@ fn choose_groups(record: &mut RunRecord) {
     record.traces.log_deletes = chosen;
 }
 
-/// `None` if there is no group to delete.
+/// Builds the graph of the log groups that the run deletes, or returns `None` if there is no group to delete.
 fn graph(record: &RunRecord) -> Option<Graph> {
     let node = |id: &String| Some(Node::new(&record.run.stack, LogGroup::row(&record.run, ResourceId::parse(id)?.logical_id)?));
     let nodes: Vec<Node> = record.traces.log_deletes.keys().filter_map(node).collect();

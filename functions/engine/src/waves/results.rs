@@ -41,6 +41,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     in_progress
 }
 
+/// Sets the end of a settled resource to the worker's time, kept between its start and this plan.
 /// A wave can end long after one of its deletes. The end of a delete is when its worker saw it.
 fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
     let at = state.record.at;
@@ -49,6 +50,7 @@ fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
     }
 }
 
+/// Records the result of one node's check or delete, and changes its status. Returns the node if its delete is still in progress.
 fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Option<usize> {
     let crashed = result.reason.as_ref().is_some_and(|reason| *reason == Code::WorkerCrashed);
     let resource = state.row_mut(node)?;
@@ -127,6 +129,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     None
 }
 
+/// Returns the last error of AWS of a delete in progress, which may be the `earlier` one, or `None` for any other outcome.
 /// A throttle says nothing about the resource, so it does not replace an earlier error.
 fn last_error(result: &TaskResult, earlier: Option<String>) -> Option<String> {
     if result.outcome != TaskOutcome::InProgress {
@@ -179,6 +182,7 @@ pub(super) fn is_throttled(reason: &Reason) -> bool {
     }
 }
 
+/// Delays the end of the run until `DRAIN` after this plan.
 /// The run must not end while a call that crashed or was retried may still be running.
 fn drain(record: &mut RunRecord) {
     record.drain_until = record.drain_until.max(record.at + DRAIN.as_millis() as u64);
@@ -219,6 +223,7 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     resource.preflight_result = Some(preflight);
 }
 
+/// Returns the result of a check without an answer: `Unknown` while there is time for another try, and then a refusal.
 fn no_result(reason: &Reason, message: &str, has_time: bool) -> Preflight {
     if has_time {
         return Preflight::Unknown { reason: reason.clone(), message: message.to_owned() };

@@ -13,8 +13,8 @@ use crate::retention::causes::plan_state::PlanState;
 /// The time that AWS gets to catch up.
 const WAIT: Millis = 10_000;
 
-/// Takes the new `result` of a check, while the row still has the one before. Only a use that the first check finds gets a
-/// next poll.
+/// Plans a second check if the first one finds a use, and clears the next poll for any other definite `result`. Call it while the
+/// row still has the result before.
 pub(super) fn note(row: &mut ResourceRecord, result: &Preflight, at: Millis) {
     if !matches!(result, Preflight::Unknown { .. }) {
         // Every later check comes after a wait, also one that follows a throttle.
@@ -40,6 +40,7 @@ pub(super) fn to_confirm(state: &PlanState<'_>) -> Vec<usize> {
     nodes
 }
 
+/// Says whether the check refuses the delete with `NotEmpty`, for a type that can have blockers.
 fn is_use(row: &ResourceRecord, result: &Preflight) -> bool {
     matches!(result, Preflight::Refuses { reason: Code::NotEmpty, .. }) && ebb_catalog::has_blockers(&row.resource_type)
 }

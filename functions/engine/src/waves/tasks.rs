@@ -41,7 +41,7 @@ pub fn share_reads(tasks: &[Task]) -> bool {
     tasks.iter().all(Task::is_preflight) && sharing.count() > 1
 }
 
-/// `rows` are those of the graph's nodes.
+/// Builds the task of each node in the current wave, the longest remaining path first. `rows` are those of the graph's nodes.
 pub(super) fn in_flight(
     record: &RunRecord,
     rows: &BTreeMap<String, ResourceRecord>,
@@ -94,6 +94,7 @@ pub(super) fn in_flight(
     tasks.collect()
 }
 
+/// Returns a check task with what the record knows of the resource, but nothing that needs the graph.
 fn task(record: &RunRecord, id: &str, row: &ResourceRecord) -> Task {
     let ResourceRecord { resource_type, started_at, callback_context, own_entries_only, .. } = row.clone();
     let &RunRecord { step, deployed_at, .. } = record;

@@ -18,6 +18,7 @@ const MOST: usize = 5;
 /// The deletes whose workers wait, and for how long at most.
 pub(super) type Waits = BTreeMap<usize, Millis>;
 
+/// Chooses the deletes whose workers wait in this wave, and for how long at most.
 /// `ready` begin in this wave. At `next_start`, a rate limit lets the next delete begin.
 pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[BlockingState], next_start: Option<Millis>) -> Waits {
     let at = state.record.at;

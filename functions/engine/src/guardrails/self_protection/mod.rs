@@ -105,15 +105,18 @@ impl SelfProtection<'_> {
         Some((yes, reason))
     }
 
+    /// Says whether this ID or ARN names the key that encrypts the state.
     fn is_state_key(&self, key: &str) -> bool {
         self.state_key.is_some_and(|state_key| last(state_key) == last(key))
     }
 
+    /// Says whether this name or ARN is that of one of the installation's functions.
     fn is_function(&self, name: &str) -> bool {
         let name = function_name(name);
         name.strip_prefix(self.app).and_then(|rest| rest.strip_prefix('-')).is_some_and(|part| PARTS.contains(&part))
     }
 
+    /// Says whether this name or ARN is that of a role of the installation, of the target role, or of one of its delete roles.
     /// The delete roles of another account have the name of the role that the run assumes, with a suffix.
     fn is_role(&self, role: &str) -> bool {
         let [role, app] = [last(role), self.app].map(|name| folded(ROLE, name));
@@ -121,18 +124,21 @@ impl SelfProtection<'_> {
         InstallationNames { app: &app }.is_role(&role) || self.target_role.is_some_and(is_of_target)
     }
 
+    /// Says whether this name or ARN is that of one of the installation's managed policies.
     fn is_policy(&self, policy: &str) -> bool {
         let [policy, app] = [last(policy), self.app].map(|name| folded("AWS::IAM::ManagedPolicy", name));
         InstallationNames { app: &app }.is_policy(&policy)
     }
 
-    /// The template of a target role names it after that role.
+    /// Says whether this is the policy `{role}-sender` of the run's target role or of the default one. The template of a target
+    /// role names it after that role.
     fn is_sender_policy(&self, policy: &str) -> bool {
         let default_role = format!("{}-target", self.app);
         let mut roles = self.target_role.map(last).into_iter().chain([default_role.as_str()]);
         roles.any(|role| last(policy).eq_ignore_ascii_case(&format!("{role}-sender")))
     }
 
+    /// Says whether this is the log group of one of the installation's functions or state machines.
     fn is_log_group(&self, name: &str) -> bool {
         if let Some(function) = name.strip_prefix("/aws/lambda/") {
             return self.is_function(function);
@@ -141,12 +147,13 @@ impl SelfProtection<'_> {
     }
 }
 
-/// Takes a name, an ARN, or either with a qualifier.
+/// Returns the bare name of a function from its name, its ARN, or either with a qualifier.
 fn function_name(name: &str) -> &str {
     let name = name.split_once(":function:").map_or(name, |(_, rest)| rest);
     name.split(':').next().unwrap_or_default()
 }
 
+/// Returns the part after the last `/`, `:` or `|`, or the whole name.
 fn last(name: &str) -> &str {
     name.rsplit(['/', ':', '|']).next().unwrap_or(name)
 }

@@ -39,6 +39,7 @@ const CODE_BUCKET: &str = "ebb-artifacts";
 pub struct NameStarts(BTreeSet<Hash>);
 
 impl NameStarts {
+    /// Hashes how the row's physical ID and the names in its `PROPERTIES` begin.
     pub(super) fn from_row(row: &Row) -> NameStarts {
         let mut names = Vec::from_iter(row.physical_id.as_deref());
         for property in PROPERTIES {
@@ -51,6 +52,7 @@ impl NameStarts {
         NameStarts(names.into_iter().flat_map(|name| [start(name), start(function_name(name))]).collect())
     }
 
+    /// Adds how the row's names begin, if a run can need a resource of its type.
     pub(crate) fn add(&mut self, row: &Row) {
         let any = SelfProtection { app: "", bucket: "", code_bucket: None, topics: &[], state_key: None, target_role: None };
         if any.compare(row).is_some() {
@@ -58,7 +60,7 @@ impl NameStarts {
         }
     }
 
-    /// Call it after all rows are added.
+    /// Adds `STATE_KEY` if one of the names begins like `key`, the key that encrypts the state. Call it after all rows are added.
     pub(crate) fn add_state_key(&mut self, key: Option<&str>) {
         if key.is_some_and(|key| self.0.contains(&start(key))) {
             self.0.insert(start(STATE_KEY));
@@ -67,7 +69,7 @@ impl NameStarts {
 }
 
 impl SelfProtection<'_> {
-    /// If not, [`Self::reason`] has none for any of these resources.
+    /// Says whether one of the names begins like one of Ebb's own. If not, [`Self::reason`] has none for any of these resources.
     pub fn may_be_among(&self, starts: &NameStarts) -> bool {
         let mut own = vec![self.app, self.bucket, CODE_BUCKET, STATE_KEY];
         own.extend([self.code_bucket, self.state_key, self.target_role].into_iter().flatten());
@@ -76,6 +78,7 @@ impl SelfProtection<'_> {
     }
 }
 
+/// Hashes the first word, up to a hyphen and in lower case, of the last part of a name or an ARN.
 fn start(name: &str) -> Hash {
     let word = last(name).split('-').next().unwrap_or_default().to_lowercase();
     hash([word.as_str()])

@@ -17,6 +17,8 @@ pub(super) struct InstallationNames<'a> {
 }
 
 impl InstallationNames<'_> {
+    /// Says whether this is the name of one of the installation's roles in any region, or of the default target role or its
+    /// delete roles.
     pub(super) fn is_role(self, name: &str) -> bool {
         let is_part = |part: &str| {
             let is_machine = part.strip_suffix("-machine").is_some_and(|machine| MACHINES.contains(&machine));
@@ -25,6 +27,7 @@ impl InstallationNames<'_> {
         self.regional_part(name).is_some_and(is_part) || is_role_of_target(name, &format!("{}-target", self.app))
     }
 
+    /// Says whether this is the name of the installation's viewer, operator or pipeline policy, or of one for its roles.
     /// CloudFormation names the other managed policies, after their logical IDs. The name is in lower case.
     pub(super) fn is_policy(self, name: &str) -> bool {
         let is_part = |part: &str| part.starts_with("workerrolepolicy") || part.starts_with("deleterole");
@@ -35,7 +38,7 @@ impl InstallationNames<'_> {
         self.part(name).is_some_and(|part| MACHINES.contains(&part))
     }
 
-    /// The name after `/aws/vendedlogs/states/`.
+    /// Says whether the name after `/aws/vendedlogs/states/` is that of the installation or of one of its state machines.
     pub(super) fn is_machine_log(self, name: &str) -> bool {
         name == self.app || self.is_machine(name)
     }
@@ -52,7 +55,8 @@ impl InstallationNames<'_> {
         self.part(name) == Some("undelivered")
     }
 
-    /// `ebb-artifacts-{account}-{region}`, which `infra/deploy` makes for all apps of a region.
+    /// Says whether the name is `ebb-artifacts-{account}-{region}`, which `infra/deploy` makes for all apps of a region, or
+    /// `{app}-artifacts-{account}-{region}`.
     pub(super) fn is_code_bucket(self, name: &str) -> bool {
         let place = name.strip_prefix("ebb-artifacts-").or_else(|| self.part(name)?.strip_prefix("artifacts-"));
         place.and_then(|place| place.split_once('-')).is_some_and(|(account, region)| is_account(account) && is_region(region))
@@ -76,6 +80,7 @@ pub(super) fn is_role_of_target(name: &str, target: &str) -> bool {
     name.strip_prefix(target).is_some_and(|rest| rest.is_empty() || rest.strip_prefix('-').is_some_and(is_delete_role))
 }
 
+/// Says whether this part of a role's name is `delete-{number}`.
 fn is_delete_role(part: &str) -> bool {
     part.strip_prefix("delete-").is_some_and(|number| number.parse::<u8>().is_ok())
 }

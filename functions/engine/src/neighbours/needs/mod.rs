@@ -58,11 +58,12 @@ pub enum Retained {
 }
 
 impl Use {
-    /// By something in the neighbour that Ebb cannot name.
+    /// Returns a use by something in the neighbour that Ebb cannot name.
     pub fn without_user(how: How) -> Use {
         Use { how, by: String::new(), word: None, retained: Retained::No }
     }
 
+    /// Returns a use by the neighbour's resource `row`, which also says whether that outlasts its own teardown.
     fn by(row: &Row, how: How) -> Use {
         let retained = match Fate::recorded(row) {
             fate if fate.is_retained_by_request() => Retained::Always,
@@ -147,6 +148,7 @@ impl Resource {
 }
 
 impl Needable {
+    /// Indexes the resources of a run in `region` by all that a neighbour could call them.
     pub(crate) fn from_nodes(nodes: &[Node], region: &str) -> Needable {
         let mut identifiers = IdentifierIndex::from_rows(nodes.iter().map(|node| &node.row), region);
         for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
@@ -185,6 +187,7 @@ impl Needable {
         self.logins.set_account(account);
     }
 
+    /// Says whether a neighbour with these hashed words may name one of the resources.
     pub(super) fn may_be_among(&self, uses: &[Hash]) -> bool {
         uses.iter().any(|hash| self.hashes.contains(hash))
     }
@@ -199,6 +202,7 @@ impl Needable {
         output_reads.iter().any(|read| self.has_output(read))
     }
 
+    /// Says whether the read is from one of the run's stacks, whatever the name of its output is.
     fn has_output(&self, read: &Import) -> bool {
         let mut stacks = self.resources.iter().filter_map(|resource| ResourceId::parse(&resource.id));
         stacks.any(|id| read.reads(id.stack, &self.region))
@@ -218,6 +222,8 @@ impl Needable {
         (0..self.resources.len()).filter(is_among).map(|n| self.resources[n].id.clone()).collect()
     }
 
+    /// Returns the resources that a neighbour in `region` names, each with its strongest use. Its orphans need only keys and
+    /// passwords.
     pub(super) fn used_by(&self, neighbour: &StateDoc, region: &str) -> Uses {
         let mut rows: Vec<Row> = neighbour.rows().collect();
         let recorded = rows.len();
@@ -269,6 +275,7 @@ impl Needable {
         uses
     }
 
+    /// Returns the strongest use of each named resource. Of equal uses, it prefers one outside IAM, and then the surest.
     fn uses_of(&self, mut namings: Vec<Naming>, rows: &[Row]) -> Uses {
         let mut uses = Uses::new();
         namings.sort_by(|one, other| other.shown.cmp(&one.shown));
@@ -311,6 +318,7 @@ impl Needable {
         found
     }
 
+    /// Returns the resources whose identifiers, secrets or notifications are in `text`, without their users.
     /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
         let unknown = |id: &String, how| (id.clone(), Use::without_user(how));
@@ -334,7 +342,8 @@ impl Needable {
     }
 }
 
-/// `by` has the reference to `target`.
+/// Says how `by`, which has the reference to `target`, uses it: for example as a container, as the key of its data, or in a
+/// policy.
 fn how(by: &Row, at: Reference<'_>, target: &Resource) -> How {
     let named = target.resource_type.as_str();
     let known = ebb_catalog::find(named);
@@ -351,7 +360,7 @@ fn how(by: &Row, at: Reference<'_>, target: &Resource) -> How {
     }
 }
 
-/// Of equal uses, the first one counts.
+/// Notes a use of the resource `id`, unless it has a stronger one. Of equal uses, the first one counts.
 fn add(uses: &mut Uses, id: &str, found: Use) {
     match uses.get_mut(id) {
         Some(known) if known.how == found.how => known.retained = known.retained.max(found.retained),

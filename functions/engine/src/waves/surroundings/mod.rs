@@ -62,6 +62,7 @@ pub(super) fn own_workloads(record: &RunRecord, graph: &Graph, wave: &[usize], n
     (FINGERPRINT_BYTES * own.len() * wave.iter().filter(|n| is_cluster(n)).count() <= room).then_some(own)
 }
 
+/// Returns the service's own part of a physical ID, or the whole ID if it has no parts.
 /// Cloud Control records a service together with its cluster.
 fn without_cluster(id: &str) -> &str {
     let parts = || id.split('|');
