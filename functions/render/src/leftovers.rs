@@ -26,7 +26,7 @@ impl CallCommands {
         self.details.into_iter().chain(self.ending).chain(self.dismissal).collect()
     }
 
-    /// For a screen with many calls.
+    /// Returns the commands for a screen with many calls: without the dismissal, unless that is the only one.
     pub fn shortest(self) -> Vec<NextCommand> {
         let has_other = self.details.is_some() || !self.ending.is_empty();
         if has_other { CallCommands { dismissal: None, ..self }.all() } else { self.all() }
@@ -70,6 +70,8 @@ pub fn commands_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -
     call_for_stuck(stuck, ebb, request).all()
 }
 
+/// Returns the commands that show, delete and dismiss a leftover that needs attention. There are none if the stack's name is not
+/// valid.
 pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> CallCommands {
     if !is_stack_name(&stuck.stack) {
         return CallCommands::default();
@@ -90,6 +92,8 @@ pub fn call_for_stuck(stuck: &StuckLeftover, ebb: &Ebb, request: &Request) -> Ca
 }
 
 impl Writer<'_> {
+    /// Returns the commands for orphans: to see those that a person has to look for, to dismiss, and to delete the confirmable
+    /// ones.
     fn for_orphans(&self, Orphans { to_confirm, by_hand, to_dismiss, .. }: &Orphans) -> CallCommands {
         let all = [&to_confirm[..], by_hand, to_dismiss].concat();
         let mut call = CallCommands::default();
@@ -121,6 +125,7 @@ impl Writer<'_> {
         call
     }
 
+    /// Returns the `ebb leftovers delete` with the options in `fields`. It names `ids` only if `confirmResources` is among them.
     fn delete(&self, effect: &str, fields: &[String], ids: &[String]) -> NextCommand {
         let mut options = Request::default();
         options.options.only_leftovers = self.left_before.map(OnlyLeftovers::Before);
@@ -134,6 +139,7 @@ impl Writer<'_> {
         )
     }
 
+    /// Returns the `ebb leftovers dismiss` that leaves these entries in AWS for good.
     fn leave(&self, ids: &[String]) -> NextCommand {
         self.dismiss(&format!("To leave {} in AWS for good", it_or_them(ids.len())), ids)
     }

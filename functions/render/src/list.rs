@@ -65,11 +65,13 @@ pub fn stack_outlook(stack: &ListedStack, when: When<'_>) -> Vec<Statement> {
     all
 }
 
+/// Says whether any statement about the stack needs a person to act.
 pub fn needs_attention(stack: &ListedStack) -> bool {
     stack_outlook(stack, &|_| String::new()).iter().any(Statement::needs_attention)
 }
 
-/// Sorts the most urgent stacks first.
+/// Returns a sort key that puts first the stacks that are being deleted, then those that need attention, are due, locked or kept.
+/// Protected stacks come last.
 pub fn urgency(stack: &ListedStack) -> impl Ord + use<> {
     let reasons = [
         stack.deleting.is_some(),
@@ -82,6 +84,7 @@ pub fn urgency(stack: &ListedStack) -> impl Ord + use<> {
     (reasons.iter().take_while(|applies| !**applies).count(), stack.goes_at())
 }
 
+/// Puts one standing of a stack into words. Returns `None` for a protection in spite of which a sweep deletes the stack.
 fn standing_in_words(stack: &ListedStack, standing: &Standing, when: When<'_>) -> Option<Statement> {
     let bad = Some(Tone::Bad);
     Some(match standing {
@@ -101,6 +104,7 @@ fn standing_in_words(stack: &ListedStack, standing: &Standing, when: When<'_>) -
     })
 }
 
+/// Says what the sweeps do next with the stack, or returns `None` if another statement already says why it stays.
 fn next_of_stack(stack: &ListedStack, next: &Next, when: When<'_>) -> Option<Statement> {
     let says_why = |standing: &Standing| !matches!(standing, Standing::Locked { .. } | Standing::DeletedInPart);
     if matches!(next, Next::Stays { .. }) && stack.status.iter().any(says_why) {
@@ -141,7 +145,8 @@ pub fn warning_despite_keep(next: &Next, what: &str, when: When<'_>) -> Option<S
     )))
 }
 
-/// Neither a notice nor the forecast has asked AWS, so `starts` must not promise that the delete succeeds.
+/// Puts a forecast into words. `starts` stands before the time, such as `teardown starts`. Neither a notice nor the forecast has
+/// asked AWS, so `starts` must not promise that the delete succeeds.
 fn next_in_words(next: &Next, starts: &str, when: When<'_>) -> Statement {
     let starts = |at: &Millis, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
     match next {
@@ -171,7 +176,7 @@ pub fn progress_in_words(how_far: &HowFar) -> String {
     format!("{} of {} deleted{left}", how_far.deleted, how_far.resources)
 }
 
-/// The app names only a teardown that needs attention.
+/// Returns the statement that the last teardown has not succeeded, and why. The app names only a teardown that needs attention.
 fn last_teardown_statement(last: &LastTeardown, when: When<'_>) -> Statement {
     Statement {
         is_of_last_teardown: true,
@@ -188,6 +193,7 @@ pub fn last_teardown_in_short(last: &LastTeardown) -> &'static str {
     }
 }
 
+/// Says what the last teardown has left, or else why it has ended, and when.
 fn last_teardown_in_words(last: &LastTeardown, when: When<'_>) -> String {
     let (output, at) = (&last.output, when(last.ended_at));
     let left = output.counts.unwrap_or_default().left();
@@ -200,6 +206,7 @@ fn last_teardown_in_words(last: &LastTeardown, when: When<'_>) -> String {
     }
 }
 
+/// Returns the statement for a lock: what its holder does, and who that is unless it is Ebb.
 fn locked(lock: &HeldLock, when: When<'_>) -> Statement {
     let note = Some(Tone::Note);
     let holder = if lock.owner.is_empty() { "somebody" } else { &lock.owner };
@@ -214,6 +221,7 @@ fn locked(lock: &HeldLock, when: When<'_>) -> Statement {
     }
 }
 
+/// Returns the statement for a keep: until when, by whom and why. `None` stands for an unreadable keep, which needs attention.
 fn kept_until(kept: Option<&Kept>, when: When<'_>) -> Statement {
     let Some(kept @ Kept { who, why, .. }) = kept else {
         return Statement::new(Some(Tone::Bad), "is kept without a date", "the object that says until when cannot be read");

@@ -8,6 +8,7 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 const STYLE: &str = include_str!("page.css");
 
+/// Returns a whole HTML document with this title and body, Ebb's style, and a policy that forbids scripts and requests.
 pub fn page(title: &str, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
@@ -32,11 +33,13 @@ pub fn nested_style(class: &str, dark: bool, more: &str) -> String {
     format!(".{class} {{\n{}\ncolor-scheme: {scheme};\n{STYLE}\n{more}}}", colours(dark))
 }
 
+/// Returns the declarations of the dark or the light colours from the style sheet.
 fn colours(dark: bool) -> &'static str {
     let set = if dark { STYLE.split("(prefers-color-scheme: dark) { :root {").nth(1) } else { STYLE.split(":root {").nth(1) };
     set.and_then(|set| set.split('}').next()).unwrap_or_default().trim()
 }
 
+/// Returns the top of a page: the name with its badge, the message as a sentence, and the details in small print.
 pub fn headline(name: &str, badge: &str, tone: Tone, message: &str, details: &str) -> Markup {
     html! {
         h1 { (name) " " span.badge.(tone.class()) { (badge) } }
@@ -50,6 +53,7 @@ pub fn construct_path(path: Option<&str>) -> Markup {
     html! { @if let Some(path) = path { " " span.small.soft { "(" (text::display(path)) ")" } } }
 }
 
+/// Returns an HTML list of the first `max` items, with a last item that counts the others.
 pub fn bullets<T>(items: &[T], max: usize, show: impl Fn(&T) -> Markup) -> Markup {
     html! { ul {
         @for item in items.iter().take(max) { li { (show(item)) } }

@@ -24,7 +24,7 @@ pub struct SavingWords<'a> {
 }
 
 impl SavingWords<'_> {
-    /// After a teardown or its plan. Empty if its request retains nothing.
+    /// Says what a teardown or its plan has saved, or how to save what it has not. Empty if its request retains nothing.
     pub(super) fn for_output(self, output: &RunOutput) -> Vec<ProblemGroup> {
         let request = Request { region: output.region.clone().or_else(|| self.request.region.clone()), ..self.request.clone() };
         let words = SavingWords { request: &request, ..self };
@@ -49,10 +49,13 @@ impl SavingWords<'_> {
         }
     }
 
+    /// Says what is saved or still at risk, and what was not saved, with the command to save that.
     pub fn for_saving(self, saving: &Saving) -> Vec<ProblemGroup> {
         self.groups(saving, end_of_choice(saving, None))
     }
 
+    /// Returns a group for the data that is saved or at risk, and one for what was not saved. `how_it_ends` says what lets Ebb
+    /// delete it.
     fn groups(self, saving: &Saving, how_it_ends: &str) -> Vec<ProblemGroup> {
         let mut groups = Vec::new();
         if !saving.risks.is_empty() {
@@ -70,17 +73,21 @@ impl SavingWords<'_> {
         groups
     }
 
-    /// For a request that has not come as far as its names.
+    /// Says that nothing was saved and how to save it, for a request that has not come as far as its names. It is empty without
+    /// names.
     pub fn nothing_saved(self) -> Vec<ProblemGroup> {
         self.for_saving(&Saving { unsaved: self.typed(), ..Saving::default() })
     }
 
-    /// For a teardown whose answer is not known.
+    /// Says that the data may not be saved and how to save it, for a teardown whose answer is not known. It is empty without
+    /// names.
     pub fn not_known(self) -> Vec<ProblemGroup> {
         let typed = self.typed();
         if typed.is_empty() { Vec::new() } else { vec![self.with_retain("Ebb has not said that the data is saved", typed)] }
     }
 
+    /// Returns the warning that the saving is recorded but the data is not safe yet, with each risk and the commands that stop
+    /// its teardown. A risk from a lifecycle rule of the state bucket has no command.
     pub fn at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let mut entries: Vec<Entry> = risks.iter().map(|risk| Entry::plain(said(&risk.why))).collect();
         if risks.iter().all(|risk| !risk.is_of_lifecycle) {
@@ -97,7 +104,8 @@ impl SavingWords<'_> {
         }
     }
 
-    /// At the end of a teardown, which can be hours after its check has found the risks.
+    /// Returns the warning to check the saved data in AWS, at the end of a teardown, which can be hours after its check has found
+    /// the risks. If all of them come from a lifecycle rule, it is that of `at_risk`.
     fn was_at_risk(self, risks: &[Risk]) -> ProblemGroup {
         let entries = risks.iter().map(|risk| Entry::plain(said(&format!("when the request came: {}", risk.why)))).collect();
         if risks.iter().all(|risk| risk.is_of_lifecycle) {
@@ -108,6 +116,7 @@ impl SavingWords<'_> {
         group
     }
 
+    /// Returns the commands that stop or find the teardowns behind these risks, each once. `when` ends their labels.
     fn stops<'r>(self, risks: impl Iterator<Item = &'r Risk>, when: &str) -> Vec<Way> {
         let mut ways: Vec<Way> = Vec::new();
         for risk in risks {
@@ -122,6 +131,8 @@ impl SavingWords<'_> {
         ways
     }
 
+    /// Returns a group with this title and the `ebb save` for `names`. It has no command without names, or if one cannot be
+    /// printed.
     fn with_retain(self, title: &str, names: Vec<String>) -> ProblemGroup {
         let mut group = ProblemGroup::list(title, Tone::Note, Vec::new());
         let effect = if self.ebb.app_account.is_some() {
@@ -137,11 +148,13 @@ impl SavingWords<'_> {
         group
     }
 
+    /// Returns the names in the request's `retainResources`.
     fn typed(self) -> Vec<String> {
         self.request.retain_resources.clone()
     }
 }
 
+/// Returns the sentence that says what lets Ebb delete the saved data, which differs for deployed data and for leftovers.
 /// `teardown` is the result of the one that has saved the data. It does that while the data is deployed, and then makes a
 /// leftover of it.
 fn end_of_choice(saving: &Saving, teardown: Option<RunResult>) -> &'static str {
@@ -156,6 +169,7 @@ fn end_of_choice(saving: &Saving, teardown: Option<RunResult>) -> &'static str {
     }
 }
 
+/// Returns the group `Saved`: the data, its keys, and what lets Ebb delete it.
 fn saved(saving: &Saving, how_it_ends: &str) -> ProblemGroup {
     let mut lines: Vec<String> = saving.chosen.iter().map(describe).collect();
     lines.extend(saving.keys.iter().map(|key| format!("with the key {key}")));
@@ -171,6 +185,7 @@ fn saved(saving: &Saving, how_it_ends: &str) -> ProblemGroup {
     ProblemGroup::list("Saved", Tone::Good, entries)
 }
 
+/// Names saved data for people, with `leftover` before it if it is one, and with its physical ID if it has one.
 fn describe(ChosenData { what, physical_id, is_leftover, .. }: &ChosenData) -> String {
     let leftover = if *is_leftover { "leftover " } else { "" };
     if physical_id.is_empty() { format!("{leftover}{what}") } else { format!("{leftover}{what} ({physical_id})") }

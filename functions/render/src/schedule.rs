@@ -8,6 +8,7 @@ use ebb_model::{ExecutionArn, Millis};
 
 use crate::command::{Ebb, Verb};
 
+/// Describes a running sweep: when its notice ends if that is still to come, and the lines that say how to stop it.
 pub fn running_sweep(sweep: &Sweep, now: Millis) -> RunningSweep {
     let (name, execution) = (sweep.name.clone(), sweep.execution.clone());
     let (until, has_notice) = (sweep.notice_until.filter(|at| *at > now), sweep.notice_until.is_some());
@@ -18,7 +19,7 @@ pub fn running_sweep(sweep: &Sweep, now: Millis) -> RunningSweep {
     running
 }
 
-/// It names the execution, because several sweeps can have one name.
+/// Returns the `ebb stop` for a running sweep. It names the execution, because several sweeps can have one name.
 pub fn command_to_stop(running: &RunningSweep, ebb: &Ebb) -> String {
     ebb.write(Verb::Stop.with_name(ExecutionArn::parse(&running.execution).map_or(running.execution.as_str(), |arn| arn.name)))
 }

@@ -23,7 +23,7 @@ impl Asked {
         self.refusal.as_ref().filter(|refusal| refusal.used_by.is_none())
     }
 
-    /// The stacks that use it in turn, as a refusal of `run` names them. The run's own stack is not among them.
+    /// Returns the stacks that use it in turn, as a refusal of `run` names them. The run's own stack is not among them.
     pub fn users(&self, run: &Run) -> Vec<User> {
         let seen_from_run = |user: &User| User {
             prefix: user.prefix.as_ref().or(self.user.prefix.as_ref()).filter(|prefix| **prefix != run.prefix).cloned(),
@@ -40,7 +40,7 @@ impl Asked {
     }
 }
 
-/// The stacks, each after those that use it.
+/// Returns the stacks, each after those that use it, and marks those whose own teardown stays refused.
 pub fn in_order(run: &Run, asked: &[Asked]) -> Vec<User> {
     let (mut open, mut ordered): (Vec<&Asked>, _) = (asked.iter().collect(), Vec::new());
     while !open.is_empty() {

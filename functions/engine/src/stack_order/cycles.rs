@@ -9,7 +9,8 @@ use crate::sweep::Tree;
 use crate::sweep::excluded::{Excluded, ExclusionReason, Problem};
 use crate::sweep::select::names;
 
-/// Each teardown would be refused because of the others' imports.
+/// Returns an exclusion for each tree in a cycle of imports, with the tree's number. Each teardown would be refused because of
+/// the others' imports.
 pub(crate) fn import_cycles(trees: &[Tree], imports: &[Edge]) -> Vec<(usize, Excluded)> {
     let one = |cycle: Vec<usize>| {
         let why = format!("these import from one another: {}. Deploy one of them without its import", names(trees, &cycle));
@@ -18,7 +19,8 @@ pub(crate) fn import_cycles(trees: &[Tree], imports: &[Edge]) -> Vec<(usize, Exc
     stack_order::cycles(imports).into_iter().flat_map(one).collect()
 }
 
-/// The cycles that never begin, or that never fit into `limit`. `imports` have no cycle of their own.
+/// Returns an exclusion for each tree of the cycles that never begin, or that never fit into `limit`. `imports` have no cycle of
+/// their own.
 pub(crate) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Option<usize>) -> Vec<(usize, Excluded)> {
     let mut stuck = Vec::new();
     for cycle in stack_order::cycles(&[imports, needs].concat()) {
@@ -43,8 +45,9 @@ pub(crate) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Opt
     stuck
 }
 
-/// A stack that a person can tear down first, if the sweep cannot. A member of a cycle starts after a clean dry run of the
-/// members that need it, and those dry runs wait until their importers are deleted. If that leads in a circle, nothing starts.
+/// Returns a stack that a person can tear down first if the sweep cannot begin the cycle, and `None` if it can. A member of a
+/// cycle starts after a clean dry run of the members that need it, and those dry runs wait until their importers are deleted. If
+/// that leads in a circle, nothing starts.
 fn crossed(cycle: &[usize], imports: &[Edge], needs: &[Edge]) -> Option<usize> {
     let importers_of = |stack: usize| imports.iter().filter(move |(_, on)| *on == stack).map(|(by, _)| *by);
     let through = needs.iter().flat_map(|&(dependent, stack)| importers_of(dependent).map(move |importer| (importer, stack)));
@@ -55,6 +58,7 @@ fn crossed(cycle: &[usize], imports: &[Edge], needs: &[Edge]) -> Option<usize> {
     circle.iter().chain(cycle).copied().find(|stack| importers_of(*stack).next().is_none())
 }
 
+/// Returns an exclusion with the problem `Cycle` for each tree of the cycle, with the tree's number.
 fn all(trees: &[Tree], cycle: Vec<usize>, code: &str, why: &str) -> Vec<(usize, Excluded)> {
     let one = |n: usize| Excluded { code: code.to_owned(), ..Excluded::problem(&trees[n], Problem::Cycle, why) };
     cycle.into_iter().map(|n| (n, one(n))).collect()

@@ -38,6 +38,7 @@ impl Reach {
         Reach(DiGraphMap::from_edges(edges))
     }
 
+    /// Says whether a path of edges leads from `from` to `to`. A node without any edge does not even lead to itself.
     pub fn leads(&self, from: usize, to: usize) -> bool {
         self.0.contains_node(from) && has_path_connecting(&self.0, from, to, None)
     }

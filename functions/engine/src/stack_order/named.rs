@@ -19,6 +19,7 @@ pub struct NamedStack {
 }
 
 impl NamedStack {
+    /// Says whether `other` names this stack. An empty region matches every region.
     pub fn is(&self, other: &NeededBy) -> bool {
         self.stack == other.stack && (self.region.is_empty() || other.region.is_empty() || self.region == other.region)
     }
@@ -30,7 +31,7 @@ pub fn group(stacks: &[NamedStack]) -> Option<Group> {
     are_tied(stacks).then(|| in_order(stacks))
 }
 
-/// The same, whether or not a stack needs another.
+/// Returns the stacks as one group in their order, as `group` does, whether or not a stack needs another.
 pub fn in_order(stacks: &[NamedStack]) -> Group {
     let mut selection = selection(stacks);
     for chosen in &mut selection.chosen {
@@ -49,6 +50,7 @@ pub fn stuck_cycle(stacks: &[NamedStack]) -> Option<String> {
     selection(stacks).excluded.into_iter().find(|stack| stack.problem == Some(Problem::Cycle)).map(|stack| stack.reason)
 }
 
+/// Returns what a sweep without conditions would choose of these stacks, and in which order. Ties to other stacks do not count.
 fn selection(stacks: &[NamedStack]) -> Selection {
     let (mut imports, mut claims) = (Vec::new(), Vec::new());
     for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {

@@ -17,13 +17,14 @@ pub struct OtherStacks {
 }
 
 impl OtherStacks {
+    /// Returns what the request's `context` says about the other stacks of its command.
     pub fn named_in(request: &Request) -> Self {
         let RequestContext { other_locks: locked, is_one_of_several, .. } = request.context.clone();
         let is_one_of_several_plans = is_one_of_several && request.dry_run;
         OtherStacks { is_one_of_several_plans, is_any_locked: !locked.is_empty(), locked }
     }
 
-    /// A run does not record their names.
+    /// Returns what a run has recorded about the other stacks of its command. A run does not record their names.
     pub fn recorded_in(run: &Run) -> Self {
         let is_one_of_several_plans = run.is_one_of_several && run.dry_run;
         OtherStacks { is_one_of_several_plans, is_any_locked: run.is_one_of_several && !run.dry_run, locked: Vec::new() }

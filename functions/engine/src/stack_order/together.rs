@@ -38,6 +38,7 @@ impl Check {
     }
 }
 
+/// Returns the other members of the cycle of `row`.
 fn others<'a>(row: &'a GroupRow, group: &'a [GroupRow]) -> impl Iterator<Item = &'a GroupRow> {
     group.iter().filter(|other| row.goes_with.contains(&other.n))
 }
@@ -47,6 +48,7 @@ pub(super) fn dependents<'a>(row: &'a GroupRow, group: &'a [GroupRow]) -> impl I
     group.iter().filter(|other| row.needed_by.contains(&other.n) && !row.after.contains(&other.n))
 }
 
+/// Says whether the others can count on the stack's delete: it is gone, or has passed its dry run or begun, and does not stay.
 fn goes(row: &GroupRow) -> bool {
     row.is_gone() || (row.is_repeated || row.check == Some(Check::Passed)) && !row.stays()
 }
@@ -125,7 +127,8 @@ pub(super) fn going_with<'a>(row: &'a GroupRow, group: &'a [GroupRow], dry_run: 
     others
 }
 
-/// Their names, or none if a request has no room for all.
+/// Returns the names for the stack's `goesWith`: those of `going_with`, and its producers with access that it can count on.
+/// Returns none if a request has no room for all.
 pub(super) fn goes_with(row: &GroupRow, group: &[GroupRow], dry_run: bool) -> Vec<String> {
     let mut others = going_with(row, group, dry_run);
     others.extend(row.producers_with_access(group).filter(|other| dry_run || row.is_being_checked() || goes(other)));

@@ -8,6 +8,7 @@ use ebb_model::{Millis, Request};
 use super::Location;
 
 impl Location {
+    /// Says whether `select` has a condition on time: `olderThan`, `lifetimeTag`, `deployedBefore` or `dueTag`.
     pub fn chooses_by_age(&self) -> bool {
         self.select.counts_pushes() || self.select.deployed_before.is_some() || self.select.due_tag.is_some()
     }
@@ -25,12 +26,12 @@ impl super::Sweep {
     }
 }
 
-/// The `lastModified` of the state that was old enough.
+/// Returns the `lastModified` of the state that was old enough, or `None` unless a sweep has chosen the stack for its age.
 pub fn due_state(request: &Request) -> Option<Millis> {
     if request.context.is_chosen_for_age { request.expected_last_modified } else { None }
 }
 
-/// What spares an announced stack. `counts_pushes` is that of its sweep.
+/// Returns the sentence that says what spares an announced stack. `counts_pushes` is that of its sweep.
 pub fn how_to_stay(counts_pushes: bool) -> String {
     let deployed = if counts_pushes { "it is deployed again" } else { "a change of it is deployed" };
     format!("A stack stays if {deployed} before then, or if it is still kept then.")

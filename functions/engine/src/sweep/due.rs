@@ -67,7 +67,7 @@ pub(crate) struct Unknown {
 }
 
 impl StackTags {
-    /// `prefix` stands before the logical IDs of the state's resources.
+    /// Returns the tags of one state. `prefix` stands before the logical IDs of the state's resources.
     pub(crate) fn from_summary(state: &StateSummary, prefix: &str) -> StackTags {
         StackTags(vec![StateTags {
             prefix: prefix.to_owned(),
@@ -90,7 +90,7 @@ impl StackTags {
         StackTags::from_summary(&summary, "")
     }
 
-    /// A summary has the key of a remnant's tag, but not its value.
+    /// Says whether only remnants have one of the tags. A summary has the key of a remnant's tag, but not its value.
     pub(super) fn has_one_of_remnants_only(&self) -> bool {
         self.0.iter().flat_map(|state| state.tags.values()).any(|tag| tag.values == TagValues::default())
     }
@@ -100,6 +100,7 @@ impl StackTags {
         self
     }
 
+    /// Returns what all states of the stack together say about the tag with exactly this key.
     pub(crate) fn get(&self, tag: &str) -> Due {
         self.0.iter().map(|state| Due::from_tags(state, tag)).fold(Due::default(), Due::and)
     }
@@ -128,6 +129,7 @@ impl Due {
         }
     }
 
+    /// Joins what two states say about a tag. Of the values from before a teardown, those of the later deployment count.
     pub(crate) fn and(self, other: Due) -> Due {
         let newer = |one: Remembered, other: Remembered| match one.deployed_at.cmp(&other.deployed_at) {
             std::cmp::Ordering::Less => other,
@@ -171,23 +173,26 @@ impl Due {
         self.values(deployed_at) == TagValues::default()
     }
 
-    /// Why the tag does not count for the whole stack.
+    /// Returns why the tag does not count for the whole stack, or `None` if no resource that needs it lacks it.
     pub(crate) fn partly(&self, tag: &str) -> Option<Unknown> {
         (self.lacking > 0).then(|| Unknown { problem: Problem::PartlyTagged, cause: None, reason: self.lacks(tag) })
     }
 
-    /// Says that a key is only similar.
+    /// Returns the reason for a stack that has a similar key, which differs in case or in spaces. Returns `None` if it has none.
     pub(crate) fn other_key(&self, tag: &str) -> Option<String> {
         let key = self.similar_key.as_ref()?;
         Some(format!(r#"the key of its tag is "{}", but the sweep reads "{tag}""#, text::brief(key, 128)))
     }
 
+    /// Returns the tag's values, with those from before a teardown in part unless the stack was deployed since.
     fn values(&self, deployed_at: Option<Millis>) -> TagValues {
         // A deployment need not write every state of a stack, so old values can outlive it in a nested one.
         let remembered = self.remembered.filter(|remembered| Some(remembered.deployed_at) >= deployed_at);
         remembered.map_or(self.values, |remembered| self.values.and(remembered.values))
     }
 
+    /// Returns `value` as the reading of the whole stack, or `Unknown` if some resources lack the tag or only a similar key
+    /// exists.
     fn verdict(&self, tag: &str, value: Option<u64>, problem: Problem) -> TagReading {
         match (value, self.other_key(tag)) {
             (Some(value), _) => self.partly(tag).map_or(TagReading::Is(value), TagReading::Unknown),
@@ -196,6 +201,7 @@ impl Due {
         }
     }
 
+    /// Returns the reason that counts the resources without `tag` and names the first ones.
     fn lacks(&self, tag: &str) -> String {
         let how_many = match self.lacking {
             1 => format!("a resource with tags or data does not have the tag {tag}"),

@@ -148,6 +148,7 @@ impl Excluded {
         }
     }
 
+    /// Returns an exclusion that needs no attention, with the name of `why` as its code.
     pub(super) fn why(tree: &Tree, why: ExclusionReason, reason: &str) -> Excluded {
         Excluded::new(tree, &format!("{why:?}"), reason)
     }
@@ -157,25 +158,28 @@ impl Excluded {
         Excluded { stack, region, code, reason, problem: None, account: None, location: None, cause: None, owner }
     }
 
+    /// Returns an exclusion that needs attention, with the name of `problem` as its code.
     pub(crate) fn problem(tree: &Tree, problem: Problem, reason: &str) -> Excluded {
         Excluded { reason: text::display(reason), ..Excluded::new(tree, &problem.to_string(), "") }.with(problem)
     }
 
+    /// Returns the exclusion of a stack whose tag Ebb cannot use. It needs attention.
     pub(super) fn unknown(tree: &Tree, Unknown { problem, cause, reason }: Unknown) -> Excluded {
         Excluded { cause, ..Excluded::problem(tree, problem, &reason) }
     }
 
+    /// Returns an exclusion that needs no attention, with the name and the message of `run_error`.
     pub(super) fn refused(tree: &Tree, run_error: &RunError) -> Excluded {
         Excluded::new(tree, run_error.run_result.name(), &run_error.message)
     }
 
-    /// The code is the error's name, which says more than the problem's.
+    /// Returns an exclusion with the problem `UnreadableState`. The code is the error's name, which says more than the problem's.
     pub(super) fn unreadable(tree: &Tree, run_error: &RunError) -> Excluded {
         Excluded::refused(tree, run_error).with(Problem::UnreadableState)
     }
 
-    /// A stack that meets every condition, and whose teardown would end with `run_error`. It needs attention unless someone has
-    /// decided that it stays.
+    /// Returns the exclusion of a stack that meets every condition, and whose teardown would end with `run_error`. It needs
+    /// attention unless someone has decided that it stays.
     pub(super) fn judged(tree: &Tree, run_error: &RunError) -> Excluded {
         use RunResult::{AccessDenied, CircularDependency, Error, MalformedState, RegionMismatch, UnsupportedVersion};
         let refused = Excluded::refused(tree, run_error);
@@ -202,6 +206,7 @@ impl Excluded {
         self.code == format!("{why:?}")
     }
 
+    /// Returns what a teardown of only this stack would do, judging by why the sweep has left it.
     pub fn by_itself(&self) -> ByItself {
         let is_held = self.code == RunResult::Refused.name() && self.problem.is_none();
         let is_another = self.is_for(ExclusionReason::NotNamed) || self.is_for(ExclusionReason::OtherRegion);
@@ -225,7 +230,8 @@ impl Excluded {
         Excluded { problem: Some(problem), ..self }
     }
 
-    /// A guardrail or a keep protects the stack whatever its problem is, so it needs no attention.
+    /// Clears the problem. If the code was the problem's name, `refusal` also replaces the code and the reason. A guardrail or a
+    /// keep protects the stack whatever its problem is, so it needs no attention.
     pub fn held_by(&mut self, refusal: &RunError) {
         if self.problem.take().is_some_and(|problem| self.code == problem.to_string()) {
             self.cause = None;

@@ -48,7 +48,7 @@ struct Trimmed {
 }
 
 impl Failures {
-    /// Sweeps with `onlyLeftovers` have a list of their own.
+    /// Returns the key of the sweep's list in the state bucket. Sweeps with `onlyLeftovers` have a list of their own.
     pub fn key(sweep: &Sweep, prefix: &str) -> String {
         Failures::key_in(prefix, sweep.is_of_leftovers())
     }
@@ -57,13 +57,14 @@ impl Failures {
         format!("ebb/index/{prefix}/failures{}.json", if is_of_leftovers { "-of-leftovers" } else { "" })
     }
 
-    /// `None` for the list of a newer release. One that cannot be read is empty.
+    /// Parses the list, or returns `None` for that of a newer release. One that cannot be read is empty.
     pub fn parse(body: &[u8]) -> Option<Failures> {
         let is_newer = ebb_model::json::member(body, "version") > Some(VERSION);
         (!is_newer).then(|| serde_json::from_slice(body).unwrap_or_default())
     }
 
-    /// The list after a sweep that started `at` then. Its selection names every stack of the prefix, so the others are gone.
+    /// Returns the list after a sweep that started `at` then: with the stacks that it has left, and without those that it has
+    /// deleted. Its selection names every stack of the prefix, so the others are gone.
     pub fn after(&self, at: Millis, select: &Select, selection: &Selection, groups: &[Group]) -> Failures {
         let chosen = selection.chosen.iter().map(|one| (&one.stack, &one.region));
         let listed: Vec<_> = chosen.chain(selection.excluded.iter().map(|one| (&one.stack, &one.region))).collect();
@@ -101,17 +102,20 @@ impl Failures {
     }
 }
 
-/// A blocked stack counts, because it would take the place of a healthy one together with the stack that it waits for.
+/// Says whether the stack stays although no one has decided that. A blocked stack counts, because it would take the place of a
+/// healthy one together with the stack that it waits for.
 fn has_failed(row: &GroupRow) -> bool {
     row.status == Status::Blocked || row.stays() && !row.is_spared()
 }
 
-/// All its leftovers have stayed because of marks, neighbours or AWS, and may do so every night.
+/// Says whether the stack's run for leftovers has deleted none. They have all stayed because of marks, neighbours or AWS, and may
+/// do so every night.
 pub(super) fn was_in_vain(row: &GroupRow) -> bool {
     let leftovers_result = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
     leftovers_result.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))
 }
 
+/// Returns a digest of the conditions on tags, and of no other part of `select`.
 fn digest(select: &Select) -> String {
     text::digest(json!([select.tags, select.due_tag, select.lifetime_tag]).to_string().as_bytes())
 }

@@ -8,7 +8,8 @@ use ebb_model::cdkd::deployment::Deployment;
 use super::due::{StackTags, TagReading};
 use crate::StateSummary;
 
-/// From the states of a stack, each with what an earlier teardown left in its metadata. `None` if no state has a time.
+/// Returns the time of a stack's last deployment and what its tags said, or `None` if no state has a time. Each of the `states`
+/// comes with what an earlier teardown left in its metadata.
 pub fn last_deployment<'a>(states: impl Iterator<Item = (&'a StateDoc, Option<&'a Deployment>)>) -> Option<Deployment> {
     let summary = |(doc, earlier): (_, Option<&Deployment>)| StateSummary {
         before_teardown: earlier.cloned(),

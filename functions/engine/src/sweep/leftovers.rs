@@ -24,7 +24,8 @@ impl Sweep {
         self.options.is_of_leftovers()
     }
 
-    /// The options of the teardowns in a location. What is left during the sweep or its notice stays.
+    /// Returns the options of the teardowns in a location, where `onlyLeftovers` becomes the time before which a leftover is old
+    /// enough. What is left during the sweep or its notice stays.
     pub fn options_in(&self, location: usize) -> Options {
         let select = self.locations.get(location).map(|location| &location.select);
         let age = select.and_then(|select| select.older_than).unwrap_or(0).saturating_mul(1000);
@@ -37,7 +38,7 @@ impl Sweep {
     }
 }
 
-/// A list has no tags.
+/// Refuses `onlyLeftovers` together with conditions on tags, because a list has no tags.
 pub(super) fn check(options: &Options, locations: &[Location]) -> Result<()> {
     let reads_tags = locations.iter().any(|location| location.select.reads_tags());
     let rule =
@@ -45,7 +46,7 @@ pub(super) fn check(options: &Options, locations: &[Location]) -> Result<()> {
     require(!options.is_of_leftovers() || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
 }
 
-/// A stack with these open entries. It has no state that a deployment could change.
+/// Returns the tree of a stack with these open entries, dated by the oldest one. It has no state that a deployment could change.
 pub fn tree(StackRef { stack, region }: &StackRef, entries: Result<&[Entry]>) -> Tree {
     let facts = |entries: &[Entry]| Facts {
         deployed_at: entries.iter().map(|entry| entry.left_at).min(),
@@ -57,7 +58,8 @@ pub fn tree(StackRef { stack, region }: &StackRef, entries: Result<&[Entry]>) ->
     Tree { facts: entries.map(facts), written: Default::default(), ..Tree::named(stack, region) }
 }
 
-/// By name, region and exclusion. The name of a root stack also selects the lists of its nested stacks.
+/// Does what `pick` does, but only by name, region and exclusion. The name of a root stack also selects the lists of its nested
+/// stacks.
 pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
     pick(trees, &Select { older_than: None, deployed_before: None, ..select.clone() }, now)
 }
@@ -100,12 +102,14 @@ pub struct Demand {
 }
 
 impl Sweep {
+    /// Counts the chosen stacks, and among them the lists of leftovers of which nothing can be deleted.
     pub fn demand(&self, selection: &Selection) -> Demand {
         let idle = selection.chosen.iter().filter(|chosen| self.is_of_leftovers() && chosen.forecast.resources == 0);
         Demand { chosen: selection.chosen.len(), idle: idle.count() }
     }
 
-    /// Like [`Sweep::shares`]. Idle lists only get the room that `max_stacks` and `totalLimit` leave, so they never refuse a sweep.
+    /// Returns how many stacks each location may tear down, like [`Sweep::shares`]. Idle lists only get the room that
+    /// `max_stacks` and `totalLimit` leave, so they never refuse a sweep.
     pub fn shares_within(&self, demands: &[Demand], max_stacks: usize) -> Vec<usize> {
         let mut shares = self.shares(&Vec::from_iter(demands.iter().map(|demand| demand.chosen.saturating_sub(demand.idle))));
         let mut room = self.total_limit.map_or(max_stacks, |limit| limit.min(max_stacks)).saturating_sub(shares.iter().sum());
@@ -117,7 +121,7 @@ impl Sweep {
     }
 }
 
-/// Why a list is not chosen, if nothing of it may be deleted.
+/// Returns why a list is not chosen, or `None` if something of it may be deleted.
 pub fn nothing_due(tree: &Tree, choice: &ChosenLeftovers) -> Option<Excluded> {
     let first = choice.bars.values().next().map(|bar| format!(", for example because {}", bar.why)).unwrap_or_default();
     let reason = format!("none of its {} may be deleted{first}", count(choice.bars.len(), "leftover"));
@@ -130,7 +134,7 @@ pub fn lost_data(choice: &ChosenLeftovers) -> Vec<String> {
     with_data(free.map(|(_, entry)| entry))
 }
 
-/// The same for entries that are deleted.
+/// Returns the physical IDs of the first entries that can hold data, except log groups, and then how many more there are.
 pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
     let with_data = entries.filter(|entry| entry.kind != Kind::LogGroup && ebb_catalog::can_hold_data(&entry.resource_type));
     let mut names = Vec::from_iter(with_data.map(|entry| text::brief(&entry.physical_id, 80)));

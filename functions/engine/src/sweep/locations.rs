@@ -22,7 +22,7 @@ struct Short {
     bucket_location: Option<BucketLocation>,
 }
 
-/// How much of a payload they take.
+/// Returns how many bytes of a payload the locations take in their short form.
 pub(super) fn bytes(locations: &[Location]) -> usize {
     serde_json::to_vec(&shortened(locations)).map_or(usize::MAX, |json| json.len())
 }
@@ -44,6 +44,7 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     Ok(locations)
 }
 
+/// Returns the locations, each without the `select` and the external ID that it shares with the one before it.
 fn shortened(locations: &[Location]) -> Vec<Short> {
     let befores = [None].into_iter().chain(locations.iter().map(Some));
     let short = |(location, before): (&Location, Option<&Location>)| {

@@ -25,6 +25,7 @@ pub struct Losses {
 }
 
 impl Losses {
+    /// Adds a name for `ebb save`, unless it is there already.
     fn offer(&mut self, name: String) {
         if !self.to_save.contains(&name) {
             self.to_save.push(name);
@@ -32,7 +33,7 @@ impl Losses {
     }
 }
 
-/// Every resource of `graph` that loses data. Log groups are last.
+/// Returns every resource of `graph` that loses data, in words, and the names that save them. Log groups are last.
 pub fn losses(run: &Run, graph: &Graph, effects: &[EffectGroup]) -> Losses {
     let stack = run.stack.as_str();
     let names =

@@ -32,6 +32,7 @@ impl Safeguards {
     }
 }
 
+/// Returns the names of the first resources that lose their data, followed by an entry such as `3 more` if there are others.
 pub fn lost_data(stack: &str, effects: &[EffectGroup]) -> Vec<String> {
     names(stack, effects, EffectKind::loses_data, NAMED)
 }
@@ -56,7 +57,8 @@ fn names(stack: &str, effects: &[EffectGroup], is_meant: impl Fn(EffectKind) -> 
     names
 }
 
-/// A name that is cut would be no use in a flag, so a long path gives way to the logical ID.
+/// Returns the resource's construct path, else a leftover's name in AWS, else its logical ID. A name that is cut would be no use
+/// in a flag, so a long path gives way to the logical ID.
 fn name<'a>(stack: &'a str, one: &'a Affected) -> &'a str {
     let in_aws = if label::is_leftover(&one.id) { one.name.as_deref() } else { None };
     let mut names = one.construct_path.as_deref().into_iter().chain(in_aws);

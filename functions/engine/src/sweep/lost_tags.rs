@@ -19,6 +19,7 @@ pub struct Untagged<'a> {
 }
 
 impl<'a> Untagged<'a> {
+    /// Returns the stack if only tags that none of its resources has keep `select` from picking it, and otherwise `None`.
     pub fn from_tree(tree: &'a Tree, select: &Select, now: Millis) -> Option<Self> {
         let facts = tree.facts.as_ref().ok()?;
         let is_missing = |tag: &String| facts.tags.get(tag).is_missing(facts.deployed_at);
@@ -39,7 +40,8 @@ impl<'a> Untagged<'a> {
         self.facts.tags.has_one_of_remnants_only()
     }
 
-    /// `docs` are its states with their journals.
+    /// Says whether the tags of its remnants meet the conditions for which it lacks the tags. `docs` are its states with their
+    /// journals.
     pub fn is_due_by_remnants(&self, docs: &[StateDoc]) -> bool {
         self.is_due_with(StackTags::from_remnants(docs), self.facts.deployed_at)
     }
@@ -61,13 +63,14 @@ impl<'a> Untagged<'a> {
         })
     }
 
+    /// Says whether the stack would meet the `missing` conditions with these tags and this time of deployment.
     fn is_due_with(&self, tags: StackTags, deployed_at: Option<Millis>) -> bool {
         let due = self.missing.due_tag.as_ref().map(|tag| tags.get(tag)).unwrap_or_default();
         let facts = Facts { tags, due, deployed_at, ..self.facts.clone() };
         is_picked(&Tree { facts: Ok(facts), ..self.tree.clone() }, &self.missing, self.now)
     }
 
-    /// For a stack that has a rollback journal or events, and no state.
+    /// Returns the warning for a stack that has a rollback journal or events, and no state.
     pub fn warning_of_journal(&self) -> String {
         let place = crate::stack_order::group::place(&self.tree.stack, &self.tree.region);
         format!(
@@ -75,13 +78,13 @@ impl<'a> Untagged<'a> {
         )
     }
 
-    /// For a stack whose run records cannot be read.
+    /// Returns the warning for a stack whose run records cannot be read.
     pub fn warning_of_records(&self) -> String {
         let place = crate::stack_order::group::place(&self.tree.stack, &self.tree.region);
         format!("Ebb cannot read the run records of {place}, so it does not know whether a teardown has deleted its tags")
     }
 
-    /// Lets the stack need attention.
+    /// Gives the stack's entry in `excluded`, if it has one, the problem `NeedsTeardown` and a reason that names the lost tags.
     pub fn report(&self, why: LostTags, excluded: &mut [Excluded]) {
         let why = match why {
             LostTags::Trimmed => "an earlier teardown has deleted a part of it, and no resource that is left has",

@@ -183,7 +183,8 @@ impl Location {
 }
 
 impl Sweep {
-    /// The sweep of an execution. `default_prefix` is the installation's.
+    /// Makes the sweep of an execution, or refuses a request whose `select` or accounts are not valid. `default_prefix` is the
+    /// installation's.
     pub fn begin(mut request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
         request.partition = ExecutionArn::parse(execution).map(|arn| arn.partition.to_owned());
         request.home = ExecutionArn::parse(execution).map(|arn| arn.account.to_owned());
@@ -242,7 +243,8 @@ impl Sweep {
         folder_of(prefix, &self.sweep_id, location)
     }
 
-    /// Which stacks of a location were chosen, in which order, and why the others were not.
+    /// Returns the key of the object that says which stacks of a location were chosen, in which order, and why the others were
+    /// not.
     pub fn selection_key(&self, location: usize) -> String {
         self.folder(location) + SELECTION
     }

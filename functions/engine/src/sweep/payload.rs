@@ -77,7 +77,7 @@ impl Selected {
         Selected { location, ..Selected::default() }.not_read(run_error.run_result.name(), &run_error.message)
     }
 
-    /// The same, but with an error: the selection cannot be read any more.
+    /// Returns this result with an error added, because the selection cannot be read any more.
     pub fn not_read(self, error: &str, message: &str) -> Self {
         Selected { error: Some(error.to_owned()), message: Some(text::shorten(message, MOST_MESSAGE)), ..self }
     }
@@ -148,7 +148,8 @@ pub struct WaveRequest {
     pub results: Vec<StackResult>,
 }
 
-/// A Map state has an output for each item, but a queued stack that did not start has no result.
+/// Deserializes the results of a wave, and skips the outputs with `missedTurn`. A Map state has an output for each item, but a
+/// queued stack that did not start has no result.
 fn without_missed_turns<'de, D: Deserializer<'de>>(outputs: D) -> Result<Vec<StackResult>, D::Error> {
     let results = Vec::<Value>::deserialize(outputs)?.into_iter().filter(|output| output.get("missedTurn").is_none());
     results.map(|result| serde_json::from_value(result).map_err(D::Error::custom)).collect()
@@ -270,20 +271,21 @@ pub struct StackResult {
 }
 
 impl StackResult {
+    /// Makes a result with a display-safe message, cut to fit. A dry run counts as clean if `message` is empty.
     pub fn new(n: usize, step: u64, result: RunResult, message: &str) -> Self {
         let message = Some(text::display(message)).filter(|m| !m.is_empty());
         let is_clean = (result == RunResult::DryRun).then_some(message.is_none());
         StackResult { n, step, result, message, is_clean, ..StackResult::default() }.fitted()
     }
 
-    /// Of a stack whose teardown does not start.
+    /// Returns the result of a stack whose teardown does not start because of `why`.
     pub(crate) fn refused(n: usize, step: u64, why: &RunError) -> Self {
         let gist = if why.is(Refusal::Kept) { why.gist.clone() } else { None };
         StackResult { refusal: why.refusal, gist, ..Self::new(n, step, why.run_result, &why.message) }.fitted()
     }
 
-    /// Makes the result fit. The message is cut last, because it ends with the advice. That of a held lock is never cut, because
-    /// it ends with the input that removes the lock.
+    /// Drops details until the result fits into `MOST_RESULT` bytes. The message is cut last, because it ends with the advice.
+    /// That of a held lock is never cut, because it ends with the input that removes the lock.
     fn fitted(mut self) -> Self {
         self.message = self.message.map(|message| text::shorten(&message, text::MAX_TEXT));
         fit(&mut self, MOST_RESULT, |result, _| {
@@ -348,6 +350,7 @@ impl StackResult {
         }
     }
 
+    /// Reduces the output of a teardown to a result of at most 2 KiB. A plain success gets no message.
     pub fn from_output(n: usize, step: u64, output: RunOutput) -> Self {
         let RunOutput { result, counts, refusal, .. } = output;
         let guarded = output.plan.as_ref().map(|plan| plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0));
@@ -433,7 +436,7 @@ impl StackResult {
             && self.counts.is_some_and(|counts| counts.blocked > 0 && counts.left() == counts.blocked)
     }
 
-    /// Whether the stack is deleted, so that it does not block other stacks.
+    /// Says whether the stack is deleted or was not found, so that it does not block other stacks.
     pub fn is_gone(&self) -> bool {
         self.result != RunResult::DryRun && (self.result.succeeds() || self.result == RunResult::StackNotFound)
     }

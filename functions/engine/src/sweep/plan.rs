@@ -47,7 +47,7 @@ pub enum Binding {
 }
 
 impl SweepPlan {
-    /// `None` unless the sweep is a dry run that has read the location.
+    /// Returns the plan of a location, or `None` unless the sweep is a dry run that has read the location.
     pub fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Option<SweepPlan> {
         if !sweep.dry_run {
             return None;
@@ -66,7 +66,8 @@ impl SweepPlan {
         format!("ebb/sweeps/{prefix}/{sweep_id}.{location}/plan.json")
     }
 
-    /// `body` is the object with this `key`, if it exists.
+    /// Parses a stored plan, and refuses one that is missing, unreadable or of a newer release. `body` is the object with this
+    /// `key`, if it exists.
     pub fn parse(key: &str, body: Option<&[u8]>) -> Result<SweepPlan> {
         let body = body.ok_or_else(|| not_valid(&format!("has no {key}: it must be the ID of a dry run that has ended")))?;
         let plan = serde_json::from_slice::<SweepPlan>(body).ok().filter(|plan| plan.record_version <= RECORD_VERSION);
@@ -99,13 +100,15 @@ impl SweepPlan {
 }
 
 impl PlannedStack {
-    /// A teardown in part changes the states, but not the time of the deployment. So the same input deletes the rest.
+    /// Says whether the stack's states are those of the plan, apart from what a teardown has deleted. A teardown in part changes
+    /// the states, but not the time of the deployment. So the same input deletes the rest.
     fn is_as_planned(&self, tree: &Tree) -> bool {
         let Ok(facts) = &tree.facts else { return false };
         let is_trimmed_only = facts.is_trimmed && facts.deployed_at <= self.written.values().flatten().max().copied();
         tree.written == self.written || is_trimmed_only && tree.written.keys().all(|stack| self.written.contains_key(stack))
     }
 
+    /// Returns what the outlook of the dry run allows the stack's teardown.
     fn binding(&self) -> Binding {
         let StackReport { plan, run_id, message, .. } = &self.report;
         match plan.outlook {

@@ -15,6 +15,7 @@ pub struct Room {
 }
 
 impl Room {
+    /// Returns the room that the limits and `max_stacks` leave. A dry run without a limit has room for all lists.
     pub fn new(sweep: &Sweep, select: &Select, max_stacks: usize) -> Room {
         match select.limit.into_iter().chain(sweep.total_limit).min() {
             None if sweep.dry_run => Room { working: usize::MAX, all: usize::MAX },

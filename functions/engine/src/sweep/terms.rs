@@ -45,6 +45,7 @@ impl Term {
         }
     }
 
+    /// Returns the warning that this term matches no stack.
     pub(crate) fn warning(&self) -> String {
         text::display(&match self {
             Term::Stack(name) => format!("no stack has the name {name}"),
@@ -55,7 +56,8 @@ impl Term {
     }
 }
 
-/// The warnings of a sweep. Each location has its `select`, and the terms that match nothing there. One match anywhere is enough.
+/// Returns a warning for each term that matches no stack in any location. Each location has its `select`, and the terms that
+/// match nothing there. One match anywhere is enough.
 pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
     let matched = locations.iter().flat_map(|(select, unmatched)| select.terms().filter(|term| !unmatched.contains(term)));
     let matched: BTreeSet<Term> = matched.collect();
@@ -93,6 +95,7 @@ impl Selection {
 }
 
 impl Select {
+    /// Returns the names, patterns, exclusions and tags that match none of the `trees`.
     pub(super) fn unmatched(&self, trees: &[Tree]) -> Vec<Term> {
         // A forecast names thousands of stacks, and must not compare each with all trees.
         let found: BTreeSet<Term> = trees.iter().map(|tree| Term::Stack(tree.stack.clone())).collect();
@@ -106,6 +109,7 @@ impl Select {
         self.exclude.iter().cloned().map(Term::Exclusion).chain(names).chain(tags)
     }
 
+    /// Describes the conditions for people, such as `the stacks named Web-* in eu-west-1, at most 5`.
     fn in_words(&self, is_of_leftovers: bool) -> String {
         let (that, dated) = if is_of_leftovers { (", if they", "left") } else { (" that", "last changed") };
         let names = [&self.stacks[..], &self.names].concat();
@@ -134,6 +138,7 @@ impl Select {
     }
 }
 
+/// Returns `key=value`, or only the key if any value will do.
 fn tag(key: &str, value: &str) -> String {
     if value == ANY_VALUE { key.to_owned() } else { format!("{key}={value}") }
 }

@@ -33,7 +33,8 @@ impl Selection {
         self.limit(share, OVER_TOTAL_LIMIT);
     }
 
-    /// Cuts the selection to at most so many stacks, and gives them their groups and levels.
+    /// Cuts the selection to at most so many stacks, and gives them their groups and levels. It excludes the others with
+    /// `reason`.
     pub fn limit(&mut self, most: usize, reason: &str) {
         let numbers: BTreeMap<usize, usize> = self.first(most).into_iter().enumerate().map(|(new, old)| (old, new)).collect();
         let renumbered =
@@ -66,8 +67,9 @@ impl Selection {
         }
     }
 
-    /// The first stacks that fit, each with its preview and with all that it waits for. A preview or a cycle without room leaves its
-    /// places to later stacks. A preview that is larger than the limit is taken in parts, because it would otherwise stay for good.
+    /// Returns the numbers of the first stacks that fit into `most`, each with its preview and with all that it waits for. A
+    /// preview or a cycle without room leaves its places to later stacks. A preview that is larger than the limit is taken in
+    /// parts, because it would otherwise stay for good.
     fn first(&self, most: usize) -> BTreeSet<usize> {
         let mut previews: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         for (n, chosen) in self.chosen.iter().enumerate() {

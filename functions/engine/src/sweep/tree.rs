@@ -82,6 +82,7 @@ impl ListedState {
         }
     }
 
+    /// Takes the facts and the reads of a state from its summary, in an installation that accepts only the known schemas.
     pub(crate) fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
         ListedState::accepting(Schemas::KNOWN, stack, region, summary, due_tag)
     }
@@ -124,6 +125,7 @@ impl ListedState {
         self.facts.as_ref().ok().and_then(|facts| facts.last_modified)
     }
 
+    /// Returns a state that could not be read from the bucket, and so may import from any stack.
     pub fn unreadable(stack: String, region: Option<String>, why: RunError) -> ListedState {
         ListedState { stack, region, facts: Err(why.clone()), reads: Reads { withheld: Some(why), ..Reads::default() } }
     }
@@ -186,7 +188,8 @@ pub fn note_of_hidden_protection(stacks: &[String]) -> Option<String> {
     })
 }
 
-/// The trees of a listing, by name and region. A nested stack without a root becomes a tree, too.
+/// Joins each stack of a listing with its nested stacks, and sorts these trees by name and region. A nested stack without a root
+/// becomes a tree, too.
 pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
     // The roots are first, so that their nested stacks find them.
     listed.sort_by_key(|state| nesting::is_nested(&state.stack));

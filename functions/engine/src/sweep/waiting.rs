@@ -75,7 +75,7 @@ impl Link {
     }
 }
 
-/// The imports that the states record, or their weak reads.
+/// Returns a link for each import that the states record if `strong` is set, and otherwise for each weak read.
 pub(super) fn reads(trees: &[Tree], strong: bool) -> Vec<Link> {
     let by_name: BTreeMap<(&str, String), usize> =
         trees.iter().enumerate().map(|(n, tree)| ((tree.stack.as_str(), normal(&tree.region)), n)).collect();
@@ -96,12 +96,13 @@ pub fn recorded_reads(trees: &[Tree]) -> Vec<Edge> {
     [reads(trees, true), reads(trees, false)].concat().iter().filter_map(Link::edge).collect()
 }
 
-/// The imports, and the claims for which a stack waits.
+/// Returns a link for each import, and for each claim that makes a stack wait or is a grant of its producer.
 pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
     with_claims(reads(trees, true), claims)
 }
 
-/// The same if the imports are already `links`.
+/// Adds to the imports in `links` the claims that make a stack wait, and the grants of producers. A claim holds nothing if
+/// imports already order its two stacks.
 pub(crate) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link> {
     let imports: Vec<Edge> = links.iter().filter_map(Link::edge).collect();
     let (producers, importers) = (stack_order::Reach::from_edges(&imports), BTreeSet::from_iter(&imports));
@@ -146,13 +147,15 @@ impl<'a> TiesNow<'a> {
         TiesNow { trees, links: links(trees, claims) }
     }
 
-    /// Why the tree `n` waits, by the rule of the choice. `goes` says which stacks the sweep tears down before it or with it.
+    /// Returns why the tree `n` waits, by the rule of the choice, or `None` if it need not. `goes` says which stacks the sweep
+    /// tears down before it or with it.
     pub fn waits(&self, n: usize, goes: impl Fn(&Tree) -> bool) -> Option<Excluded> {
         let holding = Vec::from_iter(self.links.iter().filter(|link| link.on == n && link.holds(|by| goes(&self.trees[by]))));
         (!holding.is_empty()).then(|| why(self.trees, n, holding))
     }
 }
 
+/// Returns the exclusion of the tree `n`, which waits for the `holding` links. It needs attention if one of them holds for good.
 fn why(trees: &[Tree], n: usize, mut holding: Vec<&Link>) -> Excluded {
     let is_for_good = |link: &Link| matches!(link.hold, Hold::Need { is_for_good: true, .. });
     holding.sort_by_key(|link| !is_for_good(link));

@@ -10,6 +10,8 @@ use crate::command::{Ebb, NextCommand, Verb};
 const DELETED: &str = "is already deleted, so only its leftovers are kept";
 
 impl StackWords<'_> {
+    /// Returns the answer to a keep: until when the stack is kept, that a longer keep exists, or that a teardown has already
+    /// begun.
     pub(crate) fn kept(self, keeping: &Keeping, when: When<'_>) -> String {
         let name = self.name();
         let until = when(keeping.kept().last_minute());
@@ -27,7 +29,7 @@ impl StackWords<'_> {
         with_account(&message, self.account)
     }
 
-    /// [`StackWords::kept`], unless the stack is deleted.
+    /// Returns the answer of [`StackWords::kept`], or for a deleted stack that only its leftovers are kept.
     pub fn reply_to_keep(self, reply: &KeepReply, when: When<'_>) -> String {
         let keeping = &reply.answer.keeping;
         if reply.is_deleted {
@@ -37,17 +39,17 @@ impl StackWords<'_> {
         }
     }
 
-    /// What follows that reply for a deleted stack.
+    /// Returns the `ebb restore` that follows the reply to a keep of a deleted stack, or `None` if it cannot be printed.
     pub fn way_back(self, ebb: &Ebb, place: &Place) -> Option<NextCommand> {
         ebb.advise("To restore the stack", Verb::Restore.alone(), &place.request_for(&self.stack.stack, &self.stack.region))
     }
 
-    /// Both for the sender of an event, who may not run that command.
+    /// Tells the sender of an event that the stack is deleted, and to ask an operator. The sender may not run `ebb restore`.
     pub fn deleted_for_sender(self) -> String {
         format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
     }
 
-    /// The keep may be that of a colleague.
+    /// Returns the answer to a release, with who had kept the stack, until when and why. The keep may be that of a colleague.
     pub fn released(self, released: &Released, when: When<'_>) -> String {
         let Some(kept) = &released.kept else {
             return self.says(if released.was_kept { "is not kept any more" } else { "was not kept" });

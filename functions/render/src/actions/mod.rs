@@ -28,12 +28,12 @@ impl StackWords<'_> {
         with_account(&self.name(), self.account)
     }
 
-    /// `what` follows the stack's name.
+    /// Returns `Shop in us-east-1 {what} (account 123456789012)`.
     pub fn says(self, what: &str) -> String {
         with_account(&format!("{} {what}", self.name()), self.account)
     }
 
-    /// A sentence that begins with the stack's name gets no capital letter.
+    /// Makes a sentence of `message`. A sentence that begins with the stack's name gets no capital letter.
     pub fn sentence(self, message: &str) -> String {
         if message.starts_with(&self.name()) { format!("{message}.") } else { sentence(message) }
     }

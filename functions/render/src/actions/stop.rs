@@ -28,6 +28,7 @@ impl RunToStop {
         RunToStop { execution: sweep.execution.clone(), title: format!("the sweep {}", sweep.name), accounts }
     }
 
+    /// Describes the sweep or teardown with this input. If the input names neither, the title is only `the run`.
     pub fn from_input(execution: &str, input: &str) -> Self {
         if let Ok(sweep) = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, 0, "cdkd")) {
             return RunToStop::sweep(&sweep);
@@ -42,10 +43,12 @@ impl RunToStop {
         }
     }
 
+    /// Returns the question that a person confirms before the stop.
     pub fn question(&self) -> String {
         format!("Stop {}? What is deleted stays deleted. You can start again later{}.", self.name(), self.note_of_sweep())
     }
 
+    /// Returns the answer after a stop, which says what still happens.
     pub fn stopped(&self) -> String {
         let follows = if ExecutionArn::parse(&self.execution).is_some_and(|arn| arn.machine.ends_with("-sweep")) {
             "It starts no more teardowns, and AWS tries to stop those that are running"
@@ -55,6 +58,7 @@ impl RunToStop {
         format!("stopped {}. {follows}{}", self.name(), self.note_of_sweep())
     }
 
+    /// Returns the answer to a stop of a run that had already ended.
     pub fn has_ended(&self) -> String {
         format!("nothing was stopped: {} has already ended{}", self.name(), self.note_of_sweep())
     }
@@ -67,6 +71,7 @@ impl RunToStop {
         }
     }
 
+    /// Returns the note that its sweep continues, or an empty text unless a sweep has started this teardown.
     fn note_of_sweep(&self) -> &'static str {
         let is_of_sweep = ExecutionArn::parse(&self.execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
         if is_of_sweep { ". Its sweep continues with the other stacks, unless you stop that, too" } else { "" }

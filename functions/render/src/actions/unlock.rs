@@ -9,7 +9,8 @@ use super::{StackWords, When};
 pub const BEFORE_UNLOCK: &str =
     "first make sure that the holder does not run any more. Two processes that change a stack at the same time can damage it";
 
-/// `seen` is the ETag of the lock that the person has agreed to remove.
+/// Returns why a person must not remove the lock: a teardown holds it, or it has changed. Returns `None` if they may. `seen` is
+/// the ETag of the lock that the person has agreed to remove.
 pub fn why_not_unlock(lock: &HeldLock, seen: &str) -> Option<&'static str> {
     // The keeper can update the state of a stopped teardown only while the lock exists.
     if lock.is_of_ebb && !lock.is_expired {
@@ -23,7 +24,7 @@ pub fn why_not_unlock(lock: &HeldLock, seen: &str) -> Option<&'static str> {
 }
 
 impl StackWords<'_> {
-    /// Whole sentences.
+    /// Says in whole sentences who holds the lock, for what, since when, and when it expires.
     pub fn held(self, lock: &HeldLock, when: When<'_>) -> String {
         let holder = if lock.owner.is_empty() { "an unknown holder" } else { &lock.owner };
         let mut words = format!("The lock of {} is held by {holder}", self.title());
@@ -46,6 +47,7 @@ impl StackWords<'_> {
         self.says("is not locked any more")
     }
 
+    /// Returns the message that the lock is removed, or a `LockError` that says why it was not.
     pub fn unlocked(self, answer: &ForceUnlockAnswer) -> Result<String> {
         if answer.exit_code == 0 {
             return Ok(self.not_locked_any_more());

@@ -80,7 +80,8 @@ impl Hint {
         Hint::new(purpose, Action::ForStack(command, Box::new(request.clone())))
     }
 
-    /// Notes that the command has the options of this request.
+    /// Notes that the command has the options of this request, so that its label warns of `--delete-retained` if that is among
+    /// them.
     #[must_use]
     pub(super) fn repeating(self, request: &Request) -> Hint {
         Hint { deletes_retained: request.options.delete_retained, ..self }
@@ -118,6 +119,7 @@ impl Hint {
     }
 }
 
+/// Returns the command of each hint, and leaves out those that cannot be printed.
 pub(super) fn write_all(hints: &[Hint], ebb: &Ebb) -> Vec<NextCommand> {
     hints.iter().filter_map(|hint| hint.write(ebb)).collect()
 }

@@ -9,6 +9,8 @@ use super::ways::{Cause, Ways, with_purposes};
 use super::{Keep, Lock, Situation, other_stacks};
 use crate::command::Verb;
 
+/// Returns the hints for a listed stack that needs attention: to unlock or release it, and then to continue its teardown or to
+/// see why it stays. `last` is the output of the teardown that has left it.
 pub(super) fn hints(situation: &Situation<'_>, last: Option<&RunOutput>) -> Vec<Hint> {
     let now = &situation.now;
     let mut hints = Vec::new();

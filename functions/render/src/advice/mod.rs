@@ -55,6 +55,7 @@ pub struct Advice {
     pub is_alone: bool,
 }
 
+/// Returns what to do next about a stack: the commands, and after a run's output also the step and the next inputs.
 pub fn advise(situation: &Situation<'_>) -> Advice {
     let hints = match &situation.end {
         End::Output(output) => return after_output(situation, output),
@@ -66,6 +67,8 @@ pub fn advise(situation: &Situation<'_>) -> Advice {
     Advice { commands: write_all(&hints, situation.reader.ebb), is_alone: situation.is_alone(), ..Advice::default() }
 }
 
+/// Returns the advice after a run with this `output`. It has no commands if the matter is settled or something has overtaken the
+/// run.
 fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     let is_alone = situation.is_alone();
     let next_inputs = if is_alone { next_inputs(situation, output) } else { Vec::new() };
@@ -89,7 +92,8 @@ fn after_output(situation: &Situation<'_>, output: &RunOutput) -> Advice {
     Advice { step, corrected_step, caveat, commands, next_inputs, is_alone }
 }
 
-/// Only a person who has named the stack learns how to continue. For all others, an objection is the end of the matter.
+/// Says whether the stack needs no advice, because it stays on purpose or a sweep has found it gone. Only a person who has named
+/// the stack learns how to continue. For all others, an objection is the end of the matter.
 fn is_settled(situation: &Situation<'_>, output: &RunOutput) -> bool {
     if situation.now.stays_on_purpose {
         return situation.is_in_sweep || situation.reader.ebb.in_terminal.is_none();
@@ -97,6 +101,7 @@ fn is_settled(situation: &Situation<'_>, output: &RunOutput) -> bool {
     situation.is_in_sweep && output.result == RunResult::StackNotFound
 }
 
+/// Returns the output's next inputs. If the plan deletes nothing, only those that add an option are left.
 fn next_inputs(situation: &Situation<'_>, output: &RunOutput) -> Vec<NextInput> {
     let mut inputs = output.next_inputs.clone();
     if situation.reader.occasion == Occasion::NothingToStart {
@@ -110,6 +115,7 @@ fn has_new_option(next: &NextInput, request: &Request) -> bool {
     next.request().options.in_use().iter().any(|option| !given.contains(option))
 }
 
+/// Returns the hints after a run, chosen and ordered for the reader's occasion. There are none if the request is not known.
 fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[NextInput]) -> Vec<Hint> {
     if !situation.request.is_known() {
         return Vec::new();
@@ -138,6 +144,8 @@ fn for_output(situation: &Situation<'_>, output: &RunOutput, next_inputs: &[Next
     }
 }
 
+/// Returns the hint for `ebb plan`, with the other stacks if its command has met their locks. There is none if the request is not
+/// known.
 fn to_see_the_plan(situation: &Situation<'_>) -> Vec<Hint> {
     if !situation.request.is_known() {
         return Vec::new();
@@ -148,6 +156,7 @@ fn to_see_the_plan(situation: &Situation<'_>) -> Vec<Hint> {
     vec![plan_of_all.unwrap_or_else(|| Hint::for_stack(purpose, Verb::Plan.with_options(request), request))]
 }
 
+/// Returns the hints for the stacks that use this one, then those for the `inputs` and the cause, and then the `choices`.
 fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], choices: Vec<Hint>) -> Vec<Hint> {
     let own = [ways.for_next_inputs(with_purposes(inputs)), ways.for_cause(), choices].concat();
     let Some(used_by) = output.used_by.as_deref() else { return own };
@@ -156,7 +165,7 @@ fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], ch
     if is_unsure { [own, ways.for_users(used_by)].concat() } else { [ways.for_users(used_by), own].concat() }
 }
 
-/// The usual command comes first, and those that leave something in AWS for good come last.
+/// Returns the hints with the usual command first, and those that leave something in AWS for good last.
 fn most_harmless_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput]) -> Vec<Hint> {
     let mut hints = Vec::new();
     if let Some(used_by) = output.used_by.as_deref() {
@@ -182,12 +191,13 @@ pub fn waiting_for_lock(request: &Request, output: &RunOutput) -> Request {
     if Cause::from_output(output).has_found_lock { with_lock_wait(request) } else { request.clone() }
 }
 
-/// A wait that the person has typed stays.
+/// Returns the request with a `lockWait` of `LOCK_WAIT` seconds, unless it has one. A wait that the person has typed stays.
 fn with_lock_wait(request: &Request) -> Request {
     if request.options.lock_wait == 0 { outlasting_lock(request) } else { request.clone() }
 }
 
-/// After a lock has refused the `request`, a short wait has already been too short.
+/// Returns the request with a `lockWait` of at least `LOCK_WAIT` seconds. After a lock has refused the `request`, a short wait
+/// has already been too short.
 fn outlasting_lock(request: &Request) -> Request {
     request.with_lock_wait(request.options.lock_wait.max(LOCK_WAIT))
 }

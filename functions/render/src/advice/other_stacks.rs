@@ -18,7 +18,8 @@ const CAVEAT: &str =
 /// How many stacks a warning names.
 const MAX_NAMES: usize = 5;
 
-/// For a mail, whose reader has not seen the command.
+/// Returns the warning to tear the stack down together with the locked ones, or `None` if their locks do not matter or their
+/// names are not known. It is for a mail, whose reader has not seen the command.
 pub(crate) fn warning_of_other_locks(others: &OtherStacks, output: &RunOutput) -> Option<String> {
     let names = Vec::from_iter(others.locked.iter().map(|other| other.stack.clone()).filter(|name| is_stack_name(name)));
     if names.is_empty() || !others.has_met_lock(output) {
@@ -30,13 +31,15 @@ pub(crate) fn warning_of_other_locks(others: &OtherStacks, output: &RunOutput) -
     ))
 }
 
+/// Returns the reminder to name all stacks in one command, if the run is for one of several whose names are not known.
 pub(super) fn caveat_for_one_of_several(others: &OtherStacks) -> Option<&'static str> {
     let lacks_names = others.is_one_of_several_plans || others.is_any_locked && others.locked.is_empty();
     lacks_names.then_some(CAVEAT)
 }
 
 impl Ways<'_> {
-    /// The only commands for a stack that is not alone.
+    /// Returns the only hints for a stack that is not alone: one teardown with the `locked` stacks, and the remedy for its cause.
+    /// There are none if it stays for the lock of another stack.
     pub(super) fn among_other_stacks(&self, locked: &[StackRef]) -> Vec<Hint> {
         if self.stays_for_other_lock() {
             return Vec::new();
@@ -44,12 +47,12 @@ impl Ways<'_> {
         self.wait_for_all(locked).into_iter().chain(self.remedy()).collect()
     }
 
-    /// For a stack whose teardown is in the command for all stacks.
+    /// Returns only the hint that deals with the cause, for a stack whose teardown is in the command for all stacks.
     pub(super) fn without_teardown(&self) -> Vec<Hint> {
         if self.stays_for_other_lock() { Vec::new() } else { Vec::from_iter(self.remedy()) }
     }
 
-    /// Repeats the command with all these stacks.
+    /// Returns the teardown of this stack and the `locked` ones that waits for their locks, or `None` if waiting cannot help.
     fn wait_for_all(&self, locked: &[StackRef]) -> Option<Hint> {
         if locked.is_empty() || !self.cause.can_end_with_locks() {
             return None;
@@ -72,8 +75,8 @@ impl Ways<'_> {
     }
 }
 
-/// The plan of this stack alone would not see the locks of the others, and would end with its teardown alone. `None` if its command
-/// has met no lock.
+/// Returns the hint to plan this stack with the others of its command, or `None` if that has met no lock. The plan of this stack
+/// alone would not see the locks of the others, and would end with its teardown alone.
 pub(super) fn plan_of_all(situation: &Situation<'_>, purpose: Purpose) -> Option<Hint> {
     let request = situation.now.request_with_other_locks.as_ref().unwrap_or(&situation.request);
     let others = OtherStacks::named_in(request).locked;
@@ -99,11 +102,13 @@ pub(super) fn after_later_lock(ebb: &Ebb, request: &Request, failure: &RunOutput
     ways.among_other_stacks(&OtherStacks::named_in(request).locked)
 }
 
+/// Returns the teardown of this stack and the `others` after their plans. It waits if one of them is locked.
 pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<Hint> {
     let request = if situation.now.lock.is_some() { with_lock_wait(&situation.request) } else { situation.request.clone() };
     together(Purpose::DestroyAll, &request, others)
 }
 
+/// Returns the teardown of this stack and the `others` after a lock has left them all. It waits for the lock, and has `ifExists`.
 pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<Hint> {
     // The lock may be that of a first deployment, which can end without a state.
     let request = Request { if_exists: true, ..outlasting_lock(&situation.request) };

@@ -15,7 +15,8 @@ pub const IN_CYCLE: &str = "remove the cause, and then name all stacks of the cy
 const OTHER_DEPLOYED: &str =
     "a stack that its teardown would take may have been deployed since, so check that it is still unwanted";
 
-/// For the stack whose `plan` stops its cycle. The plan's own inputs are for this stack alone, and would be refused.
+/// Returns the step for the stack whose `plan` stops its cycle, with the options that would help. The plan's own inputs are for
+/// this stack alone, and would be refused.
 pub fn for_unclean_plan(request: &Request, plan: &RunOutput) -> String {
     let mut fields = Vec::new();
     for option in [RequestOption::DeleteData, RequestOption::RemoveProtection] {
@@ -51,7 +52,7 @@ pub(super) fn corrected(situation: &Situation<'_>, output: &RunOutput) -> Option
     if is_clean_plan || only_waits { Some(WHEN_FREE) } else { None }
 }
 
-/// The step, without what only puts the `commands` into words.
+/// Returns the step without what only puts the `commands` into words, or `None` if nothing is left of it.
 pub(super) fn without_what_commands_say(
     situation: &Situation<'_>,
     output: &RunOutput,
@@ -78,11 +79,13 @@ pub(super) fn without_what_commands_say(
     }
 }
 
+/// Returns the output's step, or else the usual one for a failed result. A success without a step has none.
 fn whole_step(output: &RunOutput) -> Option<&str> {
     let usual = (!output.result.succeeds()).then(|| output.result.next_step());
     output.next_step.as_deref().or(usual)
 }
 
+/// Says whether the step for this output says nothing that its commands do not.
 fn only_repeats_commands(output: &RunOutput) -> bool {
     match (output.result, output.refusal) {
         // With counts, the step can also warn of deletes that AWS has not finished.

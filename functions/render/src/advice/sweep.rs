@@ -41,7 +41,7 @@ impl Commands {
         Commands { ebb, sweep: sweep.clone() }
     }
 
-    /// For a caller that has only the execution. `None` if its input is no sweep.
+    /// Rebuilds the sweep from its input, for a caller that has only the execution. Returns `None` if the input is no sweep.
     pub fn from_input(ebb: Ebb, input: &str, execution: &str, started_at: Millis) -> Option<Self> {
         let sweep = Sweep::begin(SweepRequest::parse(input).ok()?, execution, started_at, UNNAMED).ok()?;
         Some(Commands { ebb, sweep })
@@ -51,7 +51,8 @@ impl Commands {
         &self.sweep
     }
 
-    /// None for a stack that is done, that stays with another, or that the next sweep tries without anyone's help.
+    /// Returns the commands that continue with a chosen stack. There are none for a stack that is done, that stays with another,
+    /// or that the next sweep tries without anyone's help.
     pub fn for_stack(&self, stack: &StackReport) -> Vec<NextCommand> {
         let which = Which { stack: &stack.stack, region: &stack.region, account: &stack.account, location: stack.location };
         let Some(request) = self.request(which) else { return Vec::new() };
@@ -72,7 +73,8 @@ impl Commands {
         advise(&Situation::new(&self.ebb, request, End::Swept(swept))).commands
     }
 
-    /// For a stack that needs attention. The sweep has not chosen it, so its options are not meant for it.
+    /// Returns the command that plans an excluded stack if it needs attention, and otherwise none. The sweep has not chosen it,
+    /// so its options are not meant for it.
     pub fn for_problem(&self, stack: &Excluded) -> Vec<NextCommand> {
         let account = stack.account.as_deref().unwrap_or_default();
         let which = Which { stack: &stack.stack, region: &stack.region, account, location: stack.location };
@@ -84,12 +86,14 @@ impl Commands {
         }
     }
 
+    /// Returns the commands that delete or dismiss a leftover that needs attention. There are none if its location is not known.
     pub fn for_stuck(&self, left: &StuckLeftover) -> CallCommands {
         let which = Which { stack: &left.stack, region: &left.region, account: &left.account, location: left.location };
         self.request(which).map(|request| call_for_stuck(left, &self.ebb, &request)).unwrap_or_default()
     }
 
-    /// For the stacks whose next deployments will fail at a retained name.
+    /// Returns the `ebb restore` for the first stack whose next deployment will fail at a retained name, or `None` if there is
+    /// none.
     pub(crate) fn way_back(&self, stacks: &[StackReport]) -> Option<NextCommand> {
         let blocked: Vec<&StackReport> = stacks.iter().filter(|stack| stack.has_retained_names).collect();
         let StackReport { stack, region, account, location, .. } = blocked.first()?;
@@ -102,12 +106,13 @@ impl Commands {
         self.ebb.advise(effect, Verb::Restore.alone(), &request)
     }
 
-    /// The keep outlasts the notice, which ends at `until`.
+    /// Returns the `ebb keep` that outlasts the notice, which ends at `until`, by `KEEP_DAYS`. Returns `None` if the stack's
+    /// location is not known, or a name cannot be printed.
     pub fn keep(&self, which: Which<'_>, until: Millis) -> Option<String> {
         self.keep_with(which, &[], until)
     }
 
-    /// One keep for the stack and for `others` in the same place.
+    /// Returns one `ebb keep` for the stack and for `others` in the same place, as `keep` does for one stack.
     pub(crate) fn keep_with(&self, which: Which<'_>, others: &[&str], until: Millis) -> Option<String> {
         if !others.iter().copied().all(is_stack_name) {
             return None;
@@ -123,7 +128,8 @@ impl Commands {
         lists.filter_map(|names| self.for_owner(Verb::Save.alone().names(names), which)).collect()
     }
 
-    /// With both the role and `--app-account`, one command works in the stack's account and in Ebb's, and fails in any other.
+    /// Writes the command for the stack's owner, or returns `None` if its location is not known or it cannot be printed. With
+    /// both the role and `--app-account`, one command works in the stack's account and in Ebb's, and fails in any other.
     fn for_owner(&self, command: Command, which: Which<'_>) -> Option<String> {
         let request = self.request(which)?;
         let mut ebb = self.ebb.clone();
@@ -133,7 +139,7 @@ impl Commands {
         Some(ebb.advise("", command, &request)?.command)
     }
 
-    /// The request for a teardown of the stack, with the sweep's options.
+    /// Returns the request for a teardown of the stack, with the sweep's options, or `None` if its location is not known.
     fn request(&self, which: Which<'_>) -> Option<Request> {
         let n = which.location.or_else(|| self.only_location(which.account))?;
         let location = self.sweep.locations.get(n)?;
@@ -149,6 +155,7 @@ impl Commands {
         Some(for_others(&request))
     }
 
+    /// Returns the number of the sweep's only location, or of its only one in `account`. Returns `None` if none or several fit.
     fn only_location(&self, account: &str) -> Option<usize> {
         let all = self.sweep.locations.len();
         let mut fitting = (0..all).filter(|n| all == 1 || self.sweep.account(*n) == account);

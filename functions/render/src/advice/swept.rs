@@ -7,6 +7,8 @@ use super::ways::{Cause, Ways};
 use super::{Situation, Swept};
 use crate::command::{Flag, Verb};
 
+/// Returns the hints for a stack that a sweep has left, by how it has ended. A blocked stack that was chosen for its age gets
+/// none.
 pub(super) fn hints(situation: &Situation<'_>, swept: &Swept<'_>) -> Vec<Hint> {
     let request = &situation.request;
     let is_by_age = request.context.is_chosen_for_age;

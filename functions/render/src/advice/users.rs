@@ -11,7 +11,8 @@ use crate::command::Verb;
 use crate::command::flags::option_flags;
 
 impl Ways<'_> {
-    /// These commands have none of the request's options, which are not meant for other stacks.
+    /// Returns the hints that tear down the stacks which use this one, or that show why one of them cannot be torn down. These
+    /// commands have none of the request's options, which are not meant for other stacks.
     pub(super) fn for_users(&self, used_by: &UsedBy) -> Vec<Hint> {
         if used_by.stacks.iter().any(|user| user.is_held) {
             return self.for_held_users(used_by);
@@ -33,7 +34,8 @@ impl Ways<'_> {
         )
     }
 
-    /// While one of them stays, the teardown of the others would not free this stack.
+    /// Returns an `ebb plan` for each stack that uses this one and cannot be torn down. While one of them stays, the teardown of
+    /// the others would not free this stack.
     fn for_held_users(&self, used_by: &UsedBy) -> Vec<Hint> {
         let mut hints = Vec::new();
         for user in used_by.stacks.iter().filter(|user| user.is_held) {
@@ -43,6 +45,7 @@ impl Ways<'_> {
         hints
     }
 
+    /// Returns the teardowns of the stacks that use this one, and then that of this stack, alone or with them.
     fn for_free_users(&self, used_by: &UsedBy) -> Vec<Hint> {
         if !used_by.together.is_empty() {
             return self.for_cycle(&used_by.together);
@@ -61,7 +64,8 @@ impl Ways<'_> {
         hints
     }
 
-    /// No stack of a cycle can be deleted first, so the flags that one of them needs apply to all.
+    /// Returns one teardown for this stack and the `others` of its cycle, or two if the request names resources. No stack of a
+    /// cycle can be deleted first, so the flags that one of them needs apply to all.
     fn for_cycle(&self, others: &[User]) -> Vec<Hint> {
         let request = &self.request;
         if request.retain_resources.is_empty() && request.confirm_resources.is_empty() {
@@ -84,15 +88,20 @@ impl Ways<'_> {
         Request { if_exists: false, goes_with: Vec::new(), ..self.request.with_lock_wait(0) }
     }
 
+    /// Says whether a command for `user` has to name its region. Only the terminal can leave it out, for a stack without a
+    /// namesake.
     fn needs_region(&self, user: &User) -> bool {
         self.ebb.in_terminal.is_none() || !user.is_in_one_region
     }
 
+    /// Returns a request that says where `user` is: at this request's place, but under its own prefix, and with its region if
+    /// asked.
     fn place_of(&self, user: &User, has_region: bool) -> Request {
         let prefix = user.prefix.clone().or_else(|| self.request.prefix.clone());
         Request { region: has_region.then(|| user.region.clone()), prefix, ..self.request.for_stack(&user.stack) }
     }
 
+    /// Returns the `users`, followed by this stack.
     pub(super) fn and_own(&self, users: &[User]) -> Vec<User> {
         let region = self.request.region.clone().unwrap_or_default();
         let is_in_one_region = !self.ebb.needs_region(&region, &self.request);
@@ -100,15 +109,18 @@ impl Ways<'_> {
         [users, &[own]].concat()
     }
 
+    /// Returns one `ebb destroy` without options for all `stacks`, or `None` if no one command can name them.
     fn destroy_plainly(&self, purpose: Purpose, stacks: &[User]) -> Option<Hint> {
         self.destroy_all(purpose, stacks, &Request::default())
     }
 
+    /// Returns one `ebb destroy` with these `options` for all `stacks`, or `None` if no one command can name them.
     pub(super) fn destroy_all(&self, purpose: Purpose, stacks: &[User], options: &Request) -> Option<Hint> {
         Some(self.for_all(Verb::Destroy, purpose, stacks, options)?.repeating(options))
     }
 
-    /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
+    /// Returns one command for all `stacks`, or `None` if there are none, their prefixes differ, or a name is repeated or not
+    /// valid. One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
     pub(super) fn for_all(&self, verb: Verb, purpose: Purpose, stacks: &[User], options: &Request) -> Option<Hint> {
         let (first, others) = stacks.split_first()?;
         let names: BTreeSet<&str> = stacks.iter().map(|user| user.stack.as_str()).filter(|name| is_stack_name(name)).collect();

@@ -88,11 +88,13 @@ impl<'a> Ways<'a> {
         self.names.map_or_else(|| id.to_owned(), |names| names.in_flag(&self.request.stack, id))
     }
 
+    /// Says whether `input` names more resources in `retainResources` than the request does.
     pub(super) fn retains_more(&self, input: &Request) -> bool {
         input.retain_resources.len() > self.request.retain_resources.len()
     }
 
-    /// What `confirming` confirms, and `retaining` does not retain. No request may do both. A person can have typed a short name.
+    /// Returns the resources that `confirming` confirms, and `retaining` does not retain. No request may do both. A person can
+    /// have typed a short name.
     fn still_confirmed(&self, retaining: &Request, confirming: &Request) -> Vec<String> {
         let name = |id: &str| self.short_name(short_id(&self.request.stack, id));
         let retained = Vec::from_iter(retaining.retain_resources.iter().map(|id| name(id)));
@@ -103,6 +105,7 @@ impl<'a> Ways<'a> {
         choices.into_iter().map(|choice| self.for_choice(choice)).collect()
     }
 
+    /// Returns the teardown with the choice applied to the request. It no longer confirms what it retains.
     fn for_choice(&self, choice: &Choice) -> Hint {
         let mut changed = self.request.with_choice(choice);
         changed.confirm_resources = self.still_confirmed(&changed, &changed);
@@ -111,13 +114,14 @@ impl<'a> Ways<'a> {
         if choice.set.contains_key(RequestOption::DeleteRetained.field()) { hint } else { hint.repeating(&changed) }
     }
 
-    /// Returns a teardown for each input. The place is the request's: a next input names bucket and prefix also if they are the
-    /// app's defaults.
+    /// Returns a teardown for each input, those that give up least first. The place is the request's: a next input names bucket
+    /// and prefix also if they are the app's defaults.
     pub(super) fn for_next_inputs(&self, mut inputs: Vec<(Purpose, Request)>) -> Vec<Hint> {
         inputs.sort_by_key(|(_, input)| what_lasts(input));
         inputs.into_iter().map(|(purpose, input)| self.for_next_input(purpose, &input)).collect()
     }
 
+    /// Returns the teardown for a next input, with the options that the person has typed and that no next input has.
     fn for_next_input(&self, purpose: Purpose, input: &Request) -> Hint {
         let command = if self.cause.has_found_lock { self.command(&with_lock_wait(input)) } else { self.command(input) };
         // No next input has these options. The command repeats them for the person who typed them.
@@ -136,6 +140,8 @@ impl<'a> Ways<'a> {
         Hint::for_stack(purpose, command, &self.request.for_stack(&input.stack)).repeating(&typed)
     }
 
+    /// Returns the hints for the cause: to wait for a lock, and to remove the cause or else to start again. There are none if the
+    /// stack stays for the lock of another one.
     pub(super) fn for_cause(&self) -> Vec<Hint> {
         if self.stays_for_other_lock() {
             return Vec::new();
@@ -143,11 +149,14 @@ impl<'a> Ways<'a> {
         self.wait().into_iter().chain(self.remedy().or_else(|| self.again())).collect()
     }
 
-    /// Alone, a stack that stays for the lock of another one would not wait for it. That stack's result has the commands.
+    /// Says whether the lock that has stopped this stack is that of another root stack. Alone, a stack that stays for the lock of
+    /// another one would not wait for it. That stack's result has the commands.
     pub(super) fn stays_for_other_lock(&self) -> bool {
         self.cause.locked.is_some_and(|locked| root_of(&locked.stack) != root_of(&self.request.stack))
     }
 
+    /// Returns the teardown that waits for the lock, or `ebb list` if the stack was chosen for its age. Returns `None` unless the
+    /// result is `LockHeld`.
     fn wait(&self) -> Option<Hint> {
         if self.cause.result != RunResult::LockHeld {
             return None;
@@ -195,12 +204,15 @@ impl<'a> Ways<'a> {
         Some(self.destroy(purpose, &self.request))
     }
 
+    /// Returns the hint that adds the stack to `AllowStacks`, or `None` if the output has no such value or the reader is in
+    /// another account.
     fn allow(&self) -> Option<Hint> {
         let stacks = self.cause.output?.allow_stacks.as_deref()?;
         // A sender's profile is signed in to another account than Ebb's.
         self.ebb.app_account.is_none().then(|| Hint::new(Purpose::Allow, Action::Allow(stacks.to_owned())))
     }
 
+    /// Returns the hint for `cdkd state orphan`, or `None` if the output lacks the states, the account or the region.
     fn orphan(&self) -> Option<Hint> {
         let output = self.cause.output?;
         let states = output.states_to_orphan.as_deref()?.clone();
@@ -209,7 +221,8 @@ impl<'a> Ways<'a> {
         Some(Hint::new(Purpose::LeaveToCloudFormation, Action::Orphan { states, key, account }))
     }
 
-    /// From another account, only plan and destroy work.
+    /// Returns the hint to run `verb` for `stack`, or `None` for a reader in another account. From there, only plan and destroy
+    /// work.
     fn at_home(&self, purpose: Purpose, verb: Verb, stack: &str) -> Option<Hint> {
         if self.ebb.app_account.is_some() {
             return None;
@@ -217,13 +230,15 @@ impl<'a> Ways<'a> {
         Some(Hint::for_stack(purpose, verb.alone(), &self.request.for_stack(stack)))
     }
 
-    /// By the stack's name, `watch` would show the refusal itself once the holder has ended.
+    /// Returns the hint to follow the teardown that holds the lock, or `None` if that is not known or the reader is in another
+    /// account. By the stack's name, `watch` would show the refusal itself once the holder has ended.
     fn watch(&self) -> Option<Hint> {
         let name = self.cause.locked.map_or(Some(&self.request.stack), |locked| locked.teardown.as_ref())?;
         self.ebb.app_account.is_none().then(|| Hint::new(Purpose::FollowHolder, Action::Watch(name.clone())))
     }
 }
 
+/// Returns the request of each next input, with its effect as the purpose.
 pub(super) fn with_purposes<'a>(inputs: impl IntoIterator<Item = &'a NextInput>) -> Vec<(Purpose, Request)> {
     inputs.into_iter().map(|next| (Purpose::Given(next.effect.clone()), next.request())).collect()
 }

@@ -73,13 +73,13 @@ impl Ebb {
         self.command(command.words())
     }
 
-    /// The same, with the region, bucket, prefix and role of `request`.
+    /// Returns the command with the flags that find the installation, and with the region, bucket, prefix and role of `request`.
     pub fn write_at(&self, command: Command, request: &Request) -> String {
         self.about(command.words(), request)
     }
 
-    /// The same, with the stack of `request` as its first name, and with a label. There is none if `ebb` would misread
-    /// a name, or for the causes of [`Ebb::next`].
+    /// Returns the command as `write_at` writes it, with the stack of `request` as its first name, and with the label `effect`.
+    /// There is none if `ebb` would misread a name, or for the causes of [`Ebb::next`].
     pub fn advise(&self, effect: &str, command: Command, request: &Request) -> Option<NextCommand> {
         if !command.has_plain_names() {
             return None;
@@ -87,7 +87,7 @@ impl Ebb {
         self.next(effect, &command.verb(), command.arguments(), request)
     }
 
-    /// `ebb` with `words` and the flags that find the app.
+    /// Returns `ebb` with `words` and the flags that find the app, quoted for a shell.
     pub(crate) fn command(&self, words: impl IntoIterator<Item = impl Into<String>>) -> String {
         let mut all: Vec<String> = words.into_iter().map(Into::into).collect();
         all.extend(flag("--profile", self.profile.as_ref()));
@@ -101,7 +101,7 @@ impl Ebb {
         format!("ebb {}", all.iter().enumerate().map(for_shell).collect::<Vec<String>>().join(" "))
     }
 
-    /// The same, with the flags that find the stack of `request`.
+    /// Returns `ebb` with `words` and the flags that find the app and the stack of `request`, quoted for a shell.
     pub(crate) fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Request) -> String {
         let region = flag("--stack-region", request.region.as_deref().filter(|region| self.needs_region(region, request)));
         self.command(
@@ -109,13 +109,16 @@ impl Ebb {
         )
     }
 
-    /// The reader of a mail or a report may be signed in to an account with a namesake, which `EBB_APP_ACCOUNT` or an installation
-    /// there would reach.
+    /// Returns `--account` with the installation's account for a request without a role, except in the terminal. The reader of a
+    /// mail or a report may be signed in to an account with a namesake, which `EBB_APP_ACCOUNT` or an installation there would
+    /// reach.
     fn own_account(&self, request: &Request) -> Vec<String> {
         let is_needed = self.in_terminal.is_none() && request.target.is_none() && is_account(&self.home);
         flag("--account", is_needed.then_some(&self.home))
     }
 
+    /// Says whether a command for the request's stack needs `--stack-region`. In the terminal, a stack without a namesake does
+    /// not.
     pub(crate) fn needs_region(&self, region: &str, request: &Request) -> bool {
         let stack = StackRef { stack: request.stack.clone(), region: region.to_owned() };
         let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));
@@ -123,7 +126,8 @@ impl Ebb {
         !region.is_empty() && (!is_alone || request.options.trust_region)
     }
 
-    /// `--account` means the usual role, but no role at all for the installation's own account.
+    /// Returns `--role-arn`, or in the terminal `--account` for the usual role of another account. `--account` means the usual
+    /// role, but no role at all for the installation's own account.
     fn role_flag(&self, role: &str) -> Vec<String> {
         let account = account_of_role(role);
         let is_other = !self.home.is_empty() && account != self.home;
@@ -133,8 +137,8 @@ impl Ebb {
         }
     }
 
-    /// `verb` and `more` for the stack of `request`. `None` if a name in it cannot be printed as it is, because the command would
-    /// then mean another stack.
+    /// Returns the command with `verb` and `more` for the stack of `request`, labelled with `effect`. `None` if a name in it
+    /// cannot be printed as it is, because the command would then mean another stack.
     pub(crate) fn next(&self, effect: &str, verb: &str, more: Vec<String>, request: &Request) -> Option<NextCommand> {
         let stack = Some(request.stack.as_str()).filter(|stack| is_stack_name(stack))?;
         let place = [&request.region, &request.bucket, &request.prefix].into_iter().flatten();
@@ -143,7 +147,8 @@ impl Ebb {
         is_printable.then(|| NextCommand { effect: with_flags(effect), command })
     }
 
-    /// In the terminal, leftovers have the command that the manual teaches. Its flag is needed only for a time.
+    /// Returns the verb, the stack and `more` as words. In the terminal, a `destroy` of leftovers becomes `leftovers delete`,
+    /// which the manual teaches. Its flag is needed only for a time.
     fn words(&self, verb: &str, stack: &str, mut more: Vec<String>) -> Vec<String> {
         let is_of_leftovers = more.iter().any(|word| word.starts_with(ONLY_LEFTOVERS));
         let mut first: Vec<&str> = verb.split(' ').chain([stack]).collect();
@@ -173,6 +178,7 @@ impl Ebb {
     }
 }
 
+/// Makes a word display-safe, which may shorten it, and quotes it for a shell.
 fn quoted(word: &str) -> String {
     shlex::try_quote(&text::display(word)).map(Into::into).unwrap_or_default()
 }
@@ -193,7 +199,7 @@ pub fn hiding_external_id(words: Vec<String>) -> Vec<String> {
     hidden
 }
 
-/// Commands on a page.
+/// Returns the HTML that shows each command below its label.
 pub fn markup(commands: &[NextCommand]) -> Markup {
     html! { @for next in commands { p { (next.effect) ":" } pre { (next.command) } } }
 }

@@ -16,7 +16,8 @@ pub(crate) struct LogSearch {
 }
 
 impl Ebb {
-    /// It names each resource, so cdkd neither guesses one nor overwrites a record.
+    /// Returns the `cdkd import` for these logical and physical IDs, or `None` if there are none. It names each resource, so cdkd
+    /// neither guesses one nor overwrites a record.
     pub(crate) fn cdkd_import(&self, import: &BTreeMap<String, String>, ways: &WaysBack) -> Option<String> {
         if import.is_empty() {
             return None;
@@ -25,13 +26,15 @@ impl Ebb {
         Some(self.cdkd("import", [ways.stack.clone()].into_iter().chain(resources).collect(), ways))
     }
 
-    /// The `stacks` are at the place of `ways`, and cdkd finds their order. Without `--exclusively`, it would also deploy the stacks
-    /// that they use, with new and empty data stores. A rollback would call the handler that empties an imported bucket.
+    /// Returns the `cdkd deploy` of only these stacks, without a rollback. The `stacks` are at the place of `ways`, and cdkd
+    /// finds their order. Without `--exclusively`, it would also deploy the stacks that they use, with new and empty data stores.
+    /// A rollback would call the handler that empties an imported bucket.
     pub(crate) fn cdkd_deploy(&self, stacks: &[String], ways: &WaysBack) -> String {
         self.cdkd("deploy", [stacks, &["--exclusively".to_owned(), "--no-rollback".to_owned()]].concat(), ways)
     }
 
-    /// For a stack without an `env`, cdkd takes the region from the environment. It refuses the bucket of another account.
+    /// Returns a command of cdkd for the region and the state of `ways`. For a stack without an `env`, cdkd takes the region from
+    /// the environment. It refuses the bucket of another account.
     fn cdkd(&self, verb: &str, arguments: Vec<String>, ways: &WaysBack) -> String {
         format!("AWS_REGION={} cdkd {verb} {} {}", quoted(&ways.region), joined(&arguments), self.cdkd_flags(ways))
     }
@@ -43,7 +46,8 @@ impl Ebb {
         joined(&[bucket, prefix].concat()) + &self.profile_flag(&ways.account)
     }
 
-    /// It finds nothing in another account, and not the group of a later deployment:
+    /// Returns the command of the AWS CLI that searches for the log group that a teardown has left. It finds nothing in another
+    /// account, and not the group of a later deployment:
     /// <https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_LogGroup.html>
     pub(crate) fn find_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> LogSearch {
         let (name, place) = (quoted(&logs.name), self.aws_flags(ways));
@@ -54,7 +58,8 @@ impl Ebb {
         }
     }
 
-    /// The delete takes only a name, so it runs only if the search has found the old group.
+    /// Returns the shell command that deletes the log group that a teardown has left. The delete takes only a name, so it runs
+    /// only if the search has found the old group.
     pub(crate) fn delete_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> String {
         let LogSearch { command, quoted_arn } = self.find_old_logs(logs, ways);
         let delete = format!("aws logs delete-log-group --log-group-name {} {}", quoted(&logs.name), self.aws_flags(ways));
@@ -73,15 +78,18 @@ impl Ebb {
         ]
     }
 
+    /// Returns `--region`, and any `--profile`, for a command of the AWS CLI at the place of `ways`.
     fn aws_flags(&self, ways: &WaysBack) -> String {
         joined(&flag("--region", Some(&ways.region))) + &self.profile_flag(&ways.account)
     }
 
-    /// In one script, `ebb` needs its own account and cdkd that of the stack. This variable has the profile of the latter.
+    /// Returns the name of the shell variable with the profile for `account`, or `None` for Ebb's own account. In one script,
+    /// `ebb` needs its own account and cdkd that of the stack.
     pub(crate) fn profile_variable(&self, account: &str) -> Option<String> {
         (account != self.home).then(|| format!("PROFILE_{}", account.replace(|c: char| !c.is_ascii_digit(), "")))
     }
 
+    /// Returns `--profile` for a command in `account`: the reader's profile in Ebb's account, and a shell variable in any other.
     /// It begins with a space, unless it is empty. The shell stops if the variable is not set.
     pub(crate) fn profile_flag(&self, account: &str) -> String {
         match self.profile_variable(account) {
@@ -90,28 +98,30 @@ impl Ebb {
         }
     }
 
-    /// A key is disabled after the first command, so its data would stay unreadable:
+    /// Returns the two commands of the AWS CLI that cancel the deletion of a key, and enable it. A key is disabled after the
+    /// first command, so its data would stay unreadable:
     /// <https://docs.aws.amazon.com/kms/latest/APIReference/API_CancelKeyDeletion.html>
     pub fn rescue_key(&self, id: &str, region: &str, account: &str) -> [String; 2] {
         let key = joined(&[flag("--key-id", Some(id)), flag("--region", Some(region)), self.profile_in(account)].concat());
         [format!("aws kms cancel-key-deletion {key}"), format!("aws kms enable-key {key}")]
     }
 
-    /// Its last word is an example of an address.
+    /// Returns the command of the AWS CLI that subscribes to the mails of `topic`. Its last word is an example of an address.
     pub fn subscribe(&self, topic: &str, region: &str) -> String {
         let place = [flag("--region", Some(region)), flag("--profile", self.profile.as_ref()), flag("--topic-arn", Some(topic))];
         format!("aws sns subscribe {} --protocol email --notification-endpoint you@example.com", joined(&place.concat()))
     }
 
-    /// It needs no CDK app.
+    /// Returns the `cdkd state destroy` for a stack. It needs no CDK app.
     pub fn cdkd_state_destroy(&self, bucket: &str, key: &StackKey) -> String {
         let place = [flag("--state-bucket", Some(bucket)), flag("--state-prefix", Some(&key.prefix))].concat();
         let words = [vec![key.stack.clone()], place, flag("--profile", self.profile.as_ref())].concat();
         format!("AWS_REGION={} cdkd state destroy {}", quoted(&key.region), joined(&words))
     }
 
-    /// cdkd removes only the states that it is given, so `stacks` needs the nested ones, too. Without `--stack-region`, it would
-    /// remove those of every region: <https://github.com/go-to-k/cdkd/blob/main/docs/cli-state.md#cdkd-state-orphan>
+    /// Returns the `cdkd state orphan` for these `stacks`, or `None` if a name cannot be printed as it is. cdkd removes only the
+    /// states that it is given, so `stacks` needs the nested ones, too. Without `--stack-region`, it would remove those of every
+    /// region: <https://github.com/go-to-k/cdkd/blob/main/docs/cli-state.md#cdkd-state-orphan>
     pub(crate) fn cdkd_state_orphan(&self, stacks: &[String], bucket: &str, key: &StackKey, account: &str) -> Option<String> {
         let place = [
             flag("--stack-region", Some(&key.region)),
@@ -124,7 +134,8 @@ impl Ebb {
         is_printable.then(|| format!("cdkd state orphan {}", joined(&words)))
     }
 
-    /// Sets parameters of the installation, each written as `Name=value`. A schedule's input can be longer than a message.
+    /// Returns the `infra/configure` command that sets parameters of the installation, each written as `Name=value`. A schedule's
+    /// input can be longer than a message.
     pub fn configure(&self, settings: &[String]) -> String {
         let name = Some(&self.name).filter(|name| *name != DEFAULT_APP);
         let mut words = Vec::new();
@@ -145,11 +156,13 @@ impl Ebb {
         if account == self.home { String::new() } else { format!(", signed in to account {}", quoted(account)) }
     }
 
+    /// Returns the reader's `--profile` if `account` is Ebb's own, and otherwise no words.
     fn profile_in(&self, account: &str) -> Vec<String> {
         if account == self.home { flag("--profile", self.profile.as_ref()) } else { Vec::new() }
     }
 }
 
+/// Quotes each word for a shell, and joins them with spaces.
 fn joined(words: &[String]) -> String {
     Vec::from_iter(words.iter().map(|word| quoted(word))).join(" ")
 }

@@ -77,6 +77,7 @@ pub struct Command {
 }
 
 impl Verb {
+    /// Returns the command without names and flags.
     pub fn alone(self) -> Command {
         Command { verb: self, names: Vec::new(), flags: Vec::new() }
     }
@@ -85,7 +86,7 @@ impl Verb {
         self.alone().names([name])
     }
 
-    /// With the options that `request` has.
+    /// Returns the command with a flag for each option that `request` has.
     pub fn with_options(self, request: &Request) -> Command {
         Command { flags: option_flags(request, RequestOption::ALL), ..self.alone() }
     }
@@ -127,7 +128,7 @@ impl Command {
         self
     }
 
-    /// The patterns and flags of a sweep or a schedule. Only `ebb` knows these, from its own parser.
+    /// Adds the patterns and flags of a sweep or a schedule, as they are. Only `ebb` knows these, from its own parser.
     pub fn settings(mut self, words: Vec<String>) -> Command {
         self.flags.extend(words);
         self

@@ -42,6 +42,8 @@ pub fn add_end(run: &mut HistoryRun, finished: &Finished, detail: &Detail, ended
     }
 }
 
+/// Adds a teardown's owner, counts, reports and summary to its run in the history. It keeps `output` only if a real run has
+/// failed.
 fn add_end_of_teardown(run: &mut HistoryRun, teardown: &TeardownDetail, output: RunOutput) {
     run.owner.clone_from(&teardown.owner);
     run.counts = teardown.counts;

@@ -70,7 +70,8 @@ pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until:
     lines.join("\n")
 }
 
-/// One command can only name stacks of one location and one region.
+/// Groups the stacks that use each other, and sorts the groups of each location by region and name. One command can only name
+/// stacks of one location and one region.
 fn blocks(stacks: &[Announced]) -> Vec<Vec<&Announced>> {
     let mut all = Vec::new();
     for in_location in stacks.chunk_by(|one, next| one.account == next.account && one.location == next.location) {
@@ -93,6 +94,7 @@ fn blocks(stacks: &[Announced]) -> Vec<Vec<&Announced>> {
     all
 }
 
+/// Returns the wrapped line with the stacks of a block, and their owners in brackets.
 fn names(block: &[&Announced]) -> String {
     let stacks: Vec<String> = block.iter().map(|one| text::display(&one.chosen.stack)).collect();
     let owners: BTreeSet<&str> = block.iter().filter_map(|one| one.chosen.owner.as_deref()).collect();
@@ -103,6 +105,7 @@ fn names(block: &[&Announced]) -> String {
     filled("", &line)
 }
 
+/// Returns the wrapped line that names the data which a block loses, or `None` if it loses none.
 fn lost(block: &[&Announced]) -> Option<String> {
     let mut all: Vec<&str> = Vec::new();
     for Announced { chosen, .. } in block {
@@ -112,6 +115,7 @@ fn lost(block: &[&Announced]) -> Option<String> {
     (!all.is_empty()).then(|| filled("  ", &format!("Lost for good: {}", all.join(", "))))
 }
 
+/// Returns the indented `ebb keep` for all stacks of a block, or `None` if it cannot be printed.
 fn keep(block: &[&Announced], commands: &Commands, until: Millis) -> Option<String> {
     let (first, others) = block.split_first()?;
     let others: Vec<&str> = others.iter().map(|one| one.chosen.stack.as_str()).collect();

@@ -53,6 +53,7 @@ pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &
     }
 }
 
+/// Returns the event and the mail of an announcement, with as many names, losses and commands as `room` allows.
 fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let app = ebb.name.as_str();
     let (when, stacks_in_words) =
@@ -124,13 +125,15 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     announcement
 }
 
-/// Whoever reads only the subject must not learn a date after the one on which another sweep deletes the stack.
+/// Returns the earliest time at which any sweep deletes one of the stacks, with `or later` if their times differ. Whoever reads
+/// only the subject must not learn a date after the one on which another sweep deletes the stack.
 fn first_delete(stacks: &[Announced], until: Millis) -> String {
     let times: BTreeSet<Millis> = stacks.iter().map(|one| one.earlier.unwrap_or(until)).collect();
     let first = day_and_time(times.first().copied().unwrap_or(until));
     if times.len() > 1 { format!("{first} UTC or later") } else { format!("{first} UTC") }
 }
 
+/// Returns the entry of a stack in the event's detail.
 fn stack(Announced { account, chosen, earlier, .. }: &Announced) -> Value {
     let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
     let mut stack = json!({"stack": stack, "region": region, "account": account, "resources": chosen.forecast.resources});

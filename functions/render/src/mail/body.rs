@@ -49,6 +49,7 @@ impl Mail {
         mail
     }
 
+    /// Returns a mail that has only this first line.
     pub(super) fn beginning(line: String) -> Self {
         Mail { lines: vec![line] }
     }
@@ -63,13 +64,15 @@ impl Mail {
         }
     }
 
+    /// Adds a line that says what is still in AWS, unless that is nothing.
     pub(super) fn still_in_aws(&mut self, indent: &str, left: &Tally) {
         if !left.is_empty() {
             self.lines.push(filled(indent, &format!("Still in AWS: {}", left.in_aws())));
         }
     }
 
-    /// Names every stack. The size of a sweep's output limits this list.
+    /// Adds the section `Deleted data`, which names every stack, unless there are no entries. The size of a sweep's output limits
+    /// this list.
     pub(super) fn deleted_data(&mut self, entries: &[Entry]) {
         if !entries.is_empty() {
             self.lines.push("\nDeleted data".to_owned());
@@ -80,6 +83,7 @@ impl Mail {
         }
     }
 
+    /// Adds the view's commands for the way back, each below its label.
     pub(super) fn way_back(&mut self, view: &ResultView) {
         self.lines.extend(view.way_back.iter().map(|next| format!("{}:\n  {}", next.effect, next.command)));
     }
@@ -108,14 +112,17 @@ impl Mail {
         }
     }
 
+    /// Adds an empty line.
     pub(super) fn gap(&mut self) {
         self.lines.push(String::new());
     }
 
+    /// Adds the line `name: value`, or nothing without a value.
     pub(super) fn fact(&mut self, name: &str, value: Option<&String>) {
         self.lines.extend(value.map(|value| format!("{name}: {value}")));
     }
 
+    /// Adds the links to the dashboard and the execution, and after an `Error` the names of the log groups.
     pub(super) fn links(&mut self, detail: &Detail) {
         self.fact("Dashboard", detail.links.dashboard.as_ref());
         self.fact("Execution", Some(detail.links.execution.as_ref().unwrap_or(&detail.execution)));
@@ -135,7 +142,8 @@ pub(super) fn filled(indent: &str, text: &str) -> String {
     textwrap::fill(text.trim(), options.break_words(false).word_splitter(textwrap::WordSplitter::NoHyphenation))
 }
 
-/// A command has a line of its own, so that a person can copy it.
+/// Returns the lines of a group of problems: its title, its entries and its ways out. A command has a line of its own, so that a
+/// person can copy it.
 fn lines(group: &ProblemGroup) -> Vec<String> {
     let mut lines = vec![format!("\n{}", group.title)];
     for entry in &group.entries {

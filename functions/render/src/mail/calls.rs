@@ -20,7 +20,8 @@ pub(super) struct Calls<'a> {
 }
 
 impl<'a> Calls<'a> {
-    /// Takes them out of the output, with the runs that have only checked them, so that the mail tells each once.
+    /// Takes the leftovers that need attention out of the output, with the runs that have only checked them, so that the mail
+    /// tells each once.
     pub(super) fn take(output: &mut SweepOutput, commands: Option<&'a Commands>) -> Calls<'a> {
         let mut listed = std::mem::take(&mut output.stuck);
         listed.sort_by(|one, other| place(one).cmp(&place(other)));
@@ -33,11 +34,12 @@ impl<'a> Calls<'a> {
         self.all == 0
     }
 
+    /// Says whether one of the listed leftovers belongs to this stack.
     pub(super) fn has(&self, one: &StackReport) -> bool {
         self.listed.iter().any(|left| place(left) == [&one.stack, &one.region, &one.account])
     }
 
-    /// `None` without a call.
+    /// Returns the sentence that says how many stacks need attention for their leftovers, or `None` without a call.
     pub(super) fn verdict(&self) -> Option<String> {
         let stacks = BTreeSet::from_iter(self.listed.iter().map(place)).len().max(1);
         let at_least = if self.all > self.listed.len() { "At least " } else { "" };
@@ -45,6 +47,7 @@ impl<'a> Calls<'a> {
         (self.all > 0).then(|| format!("{at_least}{} {need} attention.", count(stacks, "stack")))
     }
 
+    /// Adds the first `MAX_ENTRIES` leftovers to the mail, each with its commands, and counts the others.
     pub(super) fn write(&self, mail: &mut Mail) {
         if self.all == 0 {
             return;

@@ -65,8 +65,9 @@ impl MailKind {
     }
 }
 
-/// A pattern matches no stack in each night without previews, and a stack that retains data has the other two warnings as a matter
-/// of course. Any other warning can be the only sign of a fault.
+/// Says whether a warning of this kind makes a mail one of the kind `attention`. A pattern matches no stack in each night without
+/// previews, and a stack that retains data has the other two warnings as a matter of course. Any other warning can be the only
+/// sign of a fault.
 pub(super) fn is_serious(warning: WarningKind) -> bool {
     !matches!(warning, WarningKind::Unmatched | WarningKind::RetainedNames | WarningKind::StaysForOther)
 }

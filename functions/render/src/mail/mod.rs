@@ -131,7 +131,7 @@ pub struct Known {
     pub is_in_mail_of_sweep: bool,
 }
 
-/// The same with what the app knows.
+/// Returns the event and the mail for an execution, using what the app knows, or `None` if its ARN is not valid.
 pub fn notification_with(finished: &Finished, app: &str, known: &Known) -> Option<Notification> {
     let arn = ExecutionArn::parse(&finished.execution)?;
     let input: Value = serde_json::from_str(&finished.input).unwrap_or_default();
@@ -143,7 +143,8 @@ pub fn notification_with(finished: &Finished, app: &str, known: &Known) -> Optio
 }
 
 impl Detail {
-    /// Of `end`, only the result, the message, what to do next and the crash count. `report` is a link.
+    /// Makes the event's detail, with the result's usual message and step where `end` has none. Of `end`, only the result, the
+    /// message, what to do next and the crash count. `report` is a link.
     fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject, view: ResultView) -> Self {
         let result = end.result;
         let mut message = text::display(if end.message.is_empty() { result.meaning() } else { &end.message });
@@ -192,7 +193,7 @@ impl Detail {
     }
 }
 
-/// `app: what: how it ended`.
+/// Returns the mail's subject: `app: what: how it ended`.
 fn subject(what: &str, detail: &Detail) -> String {
     subject_line(&format!("{}: {what}", detail.app), &detail.in_short())
 }

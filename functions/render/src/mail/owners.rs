@@ -15,7 +15,7 @@ pub(super) fn attributes<'a>(owners: impl IntoIterator<Item = &'a String>) -> Op
     Some(json!({"owner": {"DataType": data_type, "StringValue": value}}))
 }
 
-/// Stands after the name of a stack in a list.
+/// Returns ` (owner …)` to stand after the name of a stack in a list, or an empty text without an owner.
 pub(super) fn in_brackets(owner: Option<&String>) -> String {
     owner.map(|owner| format!(" (owner {owner})")).unwrap_or_default()
 }

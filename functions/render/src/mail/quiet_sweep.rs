@@ -18,10 +18,12 @@ use crate::view::{ResultView, said};
 /// How many of the stacks that were not chosen are named.
 const MAX_NAMES: usize = 3;
 
+/// Says whether a sweep gets the short mail: it is no plan, has no next step, and none of its problems has the tone `Bad`.
 pub(super) fn is_quiet(view: &ResultView) -> bool {
     !view.is_plan && view.next_step.is_none() && view.problems.iter().all(|group| group.tone != Some(Tone::Bad))
 }
 
+/// Returns the mail of a sweep in which nothing has failed, without its links: what it has deleted, and what stays.
 pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>, verdict: MailVerdict) -> Mail {
     let call = calls.verdict();
     let mut mail = Mail::beginning(format!("The {what} {}. {}", deeds(view, output), call.as_deref().unwrap_or(verdict.words())));
@@ -49,7 +51,8 @@ pub(super) fn mail(what: &str, view: &ResultView, output: &SweepOutput, calls: &
     mail
 }
 
-/// A stack can wait for many nights, and its owner has to learn what for.
+/// Adds the first stacks that wait for another one, each with its reason. A stack can wait for many nights, and its owner has to
+/// learn what for.
 fn waiting(mail: &mut Mail, output: &SweepOutput) {
     let all: Vec<&Excluded> = output.excluded.iter().filter(|one| one.waits()).collect();
     if all.is_empty() {
@@ -65,7 +68,7 @@ fn waiting(mail: &mut Mail, output: &SweepOutput) {
     }
 }
 
-/// `deleted 3 stacks, and 3 are kept`.
+/// Says what the sweep has done, such as `deleted 3 stacks, and 3 are kept`.
 fn deeds(view: &ResultView, output: &SweepOutput) -> String {
     let counts = &output.counts;
     let finer = output.finer_counts;
@@ -87,7 +90,7 @@ fn deeds(view: &ResultView, output: &SweepOutput) -> String {
     format!("{deleted}, and {staying} {stay}")
 }
 
-/// The stacks of one owner share a line.
+/// Adds the deleted stacks by result and place, what is still in AWS, and the way back. The stacks of one owner share a line.
 fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput, calls: &Calls<'_>) {
     type ByOwner<'a> = BTreeMap<Option<&'a str>, Vec<&'a str>>;
     let mut lists: BTreeMap<String, ByOwner<'_>> = BTreeMap::new();
@@ -120,6 +123,7 @@ fn deleted(mail: &mut Mail, view: &ResultView, output: &SweepOutput, calls: &Cal
     mail.way_back(view);
 }
 
+/// Adds a line with `title` and the names of the first `stacks`, unless there are none.
 fn not_chosen<'a>(mail: &mut Mail, title: &str, stacks: impl Iterator<Item = &'a Excluded>) {
     let names: Vec<String> = stacks.map(|one| one.stack.clone()).collect();
     if !names.is_empty() {

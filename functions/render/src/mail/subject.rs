@@ -7,7 +7,7 @@ pub(crate) const MAX_SUBJECT: usize = 99;
 /// So much of the beginning is left if the end is very long.
 const LEAST_ABOUT: usize = 16;
 
-/// `about: end`. Long names are cut, so that the end fits.
+/// Returns `about: end` in at most `MAX_SUBJECT` characters, with `about` in ASCII. Long names are cut, so that the end fits.
 pub(crate) fn subject_line(about: &str, end: &str) -> String {
     const CUT: &str = "...";
     let about = text::ascii(about);

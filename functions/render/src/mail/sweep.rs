@@ -63,6 +63,7 @@ pub struct SweepDetail {
     pub own_deletes: usize,
 }
 
+/// Returns the event and the mail about the end of a sweep, even of one without an output.
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let mut output = output(finished).unwrap_or_else(|| without_output(finished, input));
     if output.sweep_id.is_none() && output.result == RunResult::Error {
@@ -135,20 +136,23 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-/// Only the name that `ebb` gives an execution rules a schedule out. A schedule that is made in Scheduler or in the parameters need
-/// not leave a trace in its input, and it can have the copied input of a person's sweep.
+/// Says whether the execution's name shows that `ebb` has started the sweep. Only the name that `ebb` gives an execution rules a
+/// schedule out. A schedule that is made in Scheduler or in the parameters need not leave a trace in its input, and it can have
+/// the copied input of a person's sweep.
 fn is_started_by_command(finished: &Finished, request: &Value) -> bool {
     let Some(arn) = ExecutionArn::parse(&finished.execution) else { return false };
     request["name"].as_str().is_some_and(|sweep| is_name_of_command(arn.name, sweep))
 }
 
+/// Says whether a warning is serious, or is missing for lack of room and so may be.
 fn has_serious_warning(output: &SweepOutput) -> bool {
     let is_cut = output.more.contains_key(WarningGroup::MORE_VITAL) || output.more.contains_key(WarningGroup::MORE_OTHERS);
     is_cut || output.warning_groups.iter().any(|group| is_serious(group.kind))
 }
 
-/// Retained names need no attention, so the mail has the way back in place of their warnings. The order within a cycle matters
-/// only after a failure.
+/// Removes the warnings about retained names, and after a success those about a cycle's order. A dry run keeps all. Retained
+/// names need no attention, so the mail has the way back in place of their warnings. The order within a cycle matters only after
+/// a failure.
 fn drop_notes(output: &mut SweepOutput) {
     if output.dry_run {
         return;
@@ -159,6 +163,7 @@ fn drop_notes(output: &mut SweepOutput) {
     }
 }
 
+/// Returns the text of a sweep's mail, which is the short one if nothing has failed.
 fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, verdict: MailVerdict) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
@@ -193,6 +198,7 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, calls: &Calls<'_>, ve
     mail.end()
 }
 
+/// Returns a stack's line in the mail: its place, owner and result, and the link to its report unless it is done.
 fn stack_line(StackLine { words, stack, .. }: &StackLine) -> String {
     let account = if stack.account.is_empty() { String::new() } else { format!(" of account {}", stack.account) };
     let url = match &stack.url {
@@ -202,7 +208,8 @@ fn stack_line(StackLine { words, stack, .. }: &StackLine) -> String {
     format!("{} in {}{account}{}: {words}{url}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()))
 }
 
-/// A stopped execution has no output, so its sweep id is derived the same way as at its start.
+/// Makes up an output for a sweep that has none: `Interrupted` after a stop or a timeout, and otherwise `Error`. A stopped
+/// execution has no output, so its sweep id is derived the same way as at its start.
 fn without_output(finished: &Finished, input: &Value) -> SweepOutput {
     let next_step = Some(START_AGAIN.to_owned());
     let how = match interrupted(finished) {

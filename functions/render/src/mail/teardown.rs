@@ -71,6 +71,7 @@ pub struct TeardownDetail {
     pub saving: Option<Box<Saving>>,
 }
 
+/// Returns the event and the mail about the end of a teardown, even of one without an output.
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let request = Request::from_json(finished::request(input));
     let mut output = teardown_output(finished);
@@ -134,18 +135,20 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     }
 }
 
-/// `ebb doctor` puts 12 random hexadecimal digits into the name of its stack, and purges its events. If a person's request
-/// looks the same, that only costs a mail.
+/// Says whether the request looks like the trial of `ebb doctor`. `ebb doctor` puts 12 random hexadecimal digits into the name of
+/// its stack, and purges its events. If a person's request looks the same, that only costs a mail.
 fn is_trial(request: &Request) -> bool {
     let has_digits = request.stack.split('-').any(|part| part.len() == 12 && part.bytes().all(|digit| digit.is_ascii_hexdigit()));
     has_digits && request.options.purge_events && !request.dry_run
 }
 
+/// Says whether a warning is serious, or is missing for lack of room and so may be.
 fn has_serious_warning(output: &RunOutput) -> bool {
     output.more.contains_key("warnings") || output.warnings.iter().any(|warning| is_serious(warning.kind))
 }
 
-/// A sweep passes its caller on to its teardowns only if the command has started it.
+/// Says whether a sweep has started this teardown, and a schedule may have started that sweep. A sweep passes its caller on to
+/// its teardowns only if the command has started it.
 fn may_be_in_scheduled_sweep(finished: &Finished, request: &Request) -> bool {
     let is_in_sweep = ExecutionArn::parse(&finished.execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
     is_in_sweep && request.context.shown_caller().is_none()
@@ -162,6 +165,7 @@ fn repeatable(finished: &Finished, ebb: &Ebb, request: &Request, output: &RunOut
     }
 }
 
+/// Returns the text of a teardown's mail: its result, what is still in AWS, the links, and whose stack it was.
 fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailVerdict) -> String {
     let mut mail = Mail::new(what, detail, verdict);
     if let Subject::Teardown(teardown) = &detail.subject {
@@ -179,7 +183,8 @@ fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailV
     mail.end()
 }
 
-/// Stack, region and account: from the output if it has them, otherwise from the request.
+/// Returns a detail with only the stack, the region and the accounts: from the output if it has valid ones, otherwise from the
+/// request.
 fn place(output: &RunOutput, request: &Request, home: &str) -> TeardownDetail {
     let stack = [output.stack.as_deref(), Some(&request.stack)].into_iter().flatten().find(|stack| is_stack_name(stack));
     let region = [&output.region, &request.region].into_iter().flatten().find(|region| is_region(region));

@@ -12,6 +12,7 @@ pub(super) enum MailVerdict {
 }
 
 impl MailVerdict {
+    /// Returns `NeedsAttention` if something has failed, is not saved or is left to do. Otherwise it depends on the warnings.
     pub(super) fn from_view(view: &ResultView) -> MailVerdict {
         let has_failed = view.outcome.tone() == Tone::Bad || view.problems.iter().any(|group| group.tone == Some(Tone::Bad));
         let can_continue = view.outcome.tone() != Tone::Good && !view.commands.is_empty();

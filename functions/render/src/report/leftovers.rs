@@ -25,6 +25,8 @@ pub struct Leftover {
     pub command: Option<String>,
 }
 
+/// Lists what the run has left in AWS apart from its failures, such as retained resources, orphans and keys that await their
+/// deletion. A dry run leaves nothing.
 pub(super) fn still_in_aws(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     if record.run.dry_run {
         return Vec::new();
@@ -103,7 +105,8 @@ pub(super) fn still_in_aws(record: &RunRecord, run_result: RunResult) -> Vec<Lef
     left
 }
 
-/// With `deleteRetained`, among leftovers and for a `Custom::LogRetention`, the same code stands for several reasons.
+/// Says whether it is certain that the resource's `DeletionPolicy` has retained it. With `deleteRetained`, among leftovers and
+/// for a `Custom::LogRetention`, the same code stands for several reasons.
 fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
     let options = &record.run.options;
     row.has_reason(Code::Retained)
@@ -112,7 +115,7 @@ fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
         && row.resource_type != "Custom::LogRetention"
 }
 
-/// Log groups, backups, and what no state recorded.
+/// Lists the log groups and backups that the run has left, and what no state recorded.
 fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
     let is_deleted = |name: &str| record.traces.log_groups.get(name).is_some_and(|group| group.is_deleted(record, name));
     let listed = Update::from_record(record).left.into_iter().filter_map(|entry| {
@@ -146,7 +149,7 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
     listed.chain(other_groups).collect()
 }
 
-/// Only for an id that is safe to paste into a shell.
+/// Returns the shell command that cancels a key's deletion and enables it, or `None` unless `id` and `region` are safe to paste.
 fn rescue_key(id: &str, region: &str) -> Option<String> {
     let safe = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || ":/-".contains(c));
     (safe(id) && safe(region)).then(|| crate::command::Ebb::default().rescue_key(id, region, "").join(" && "))

@@ -118,6 +118,7 @@ impl Report {
         Report::with_defaults(record, forecast, None)
     }
 
+    /// Returns the report of a run, with commands that leave out the installation's default bucket and prefix if these are given.
     pub fn with_defaults(record: &RunRecord, forecast: Option<&Forecast>, defaults: Option<&Defaults>) -> Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
@@ -179,6 +180,7 @@ impl Report {
         page::page(self)
     }
 
+    /// Returns the report as indented JSON with a final line break.
     pub fn json(&self) -> Vec<u8> {
         format!("{:#}\n", json!(self)).into_bytes()
     }

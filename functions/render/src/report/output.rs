@@ -27,6 +27,7 @@ const MAX_REASON: usize = 300;
 /// The most bytes for the names of a stack and its nested stacks.
 const MAX_STACK_NAMES: usize = 8 * 1024;
 
+/// Returns the answer to the state machine at the end of a run: its output with the `report`, cut so that it fits.
 pub fn finish_answer(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
     let mut output = RunOutput { report: Some(report), ..whole_output(record, forecast, MAX_REASON) };
     plan::shorten(&mut output.effects, if output.plan.is_some() { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
@@ -37,6 +38,7 @@ pub fn finish_answer(record: &RunRecord, report: ReportFiles, forecast: Option<&
     answer(&record.run, &output)
 }
 
+/// Returns the short names for the run's resources, for its orphans, and for the resources of other stacks that it has noted.
 fn short_names(record: &RunRecord) -> ShortNames {
     let all = record.resources.iter().map(|(id, row)| Named {
         id,
@@ -94,7 +96,9 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
     }
 }
 
-/// `None` if CloudFormation has only what a failed deployment or a replacement has left, because the stack is still cdkd's then.
+/// Returns the states that cdkd has to forget to leave the stack to CloudFormation, or `None` if their names are too long. It is
+/// also `None` if CloudFormation has only what a failed deployment or a replacement has left, because the stack is still cdkd's
+/// then.
 fn states_to_orphan(record: &RunRecord) -> Option<Box<StatesToOrphan>> {
     let is_owned = |row: &ResourceRecord| !row.is_remnant && matches!(row.guard(), Some((Code::InCloudFormation, _)));
     let stacks = Vec::from_iter(record.stacks.keys().cloned());
@@ -104,7 +108,8 @@ fn states_to_orphan(record: &RunRecord) -> Option<Box<StatesToOrphan>> {
     Some(Box::new(StatesToOrphan { bucket: record.run.bucket.clone(), prefix: record.run.prefix.clone(), stacks }))
 }
 
-/// A teardown that takes effect writes all its choices itself, also those that its check could not.
+/// Returns what the run has saved, without the problems that its teardown makes void, or `None` if it has no saving. A teardown
+/// that takes effect writes all its choices itself, also those that its check could not.
 fn saving(record: &RunRecord) -> Option<Box<Saving>> {
     let mut saving = record.run.saving.clone()?;
     if record.takes_effect() {
@@ -117,6 +122,7 @@ fn saving(record: &RunRecord) -> Option<Box<Saving>> {
     Some(saving)
 }
 
+/// Returns the answer to the state machine for a run that has ended with `run_error` and has no run record.
 pub fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
     answer(run, &RunOutput::for_run(run).with_error(run_error.clone()))
 }
@@ -125,6 +131,7 @@ fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {
     FinishAnswer::new(output.result, output.result.succeeds_in(run.dry_run), json!(output))
 }
 
+/// Describes a resource that is left: its ID, its code, its shortened reason, and what to do.
 fn left((id, row): (&String, &ResourceRecord), run: &Run) -> LeftResource {
     let (code, message) = reason(row);
     LeftResource {
@@ -146,6 +153,7 @@ fn ends(reason: &str, max: usize) -> String {
     text::cut(&reason, max - end.len()) + end
 }
 
+/// Returns the plan of a dry run, with its lists shortened to fit into `MAX_PLAN` bytes.
 fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained && !record.has_found_gone(row));
     let is_kept = |row: &ResourceRecord| row.status.is_settled() || record.run.options.skip_guarded && row.guard().is_some();
@@ -179,6 +187,7 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     plan
 }
 
+/// Returns the run's result, the time of its end, and its message. A run that has not ended counts as an `Error`.
 pub fn end_of(record: &RunRecord) -> (RunResult, Millis, &str) {
     let Some(ended) = &record.ended else { return (RunResult::Error, record.at, RunResult::Error.meaning()) };
     (ended.result, ended.at, ended.message.as_deref().unwrap_or(ended.result.meaning()))
@@ -189,7 +198,8 @@ pub(crate) fn error_of(record: &RunRecord, result: RunResult) -> Option<&RunErro
     record.run_error.as_ref().filter(|run_error| run_error.run_result == result)
 }
 
-/// The resources with one of these statuses. Nested stacks are last, because the causes are in their resources.
+/// Returns the resources with one of these statuses, except those found gone. Blocked resources are last, and nested stacks
+/// follow the other resources, because the causes are in their resources.
 pub fn causes<'a>(record: &'a RunRecord, statuses: &[Status]) -> Vec<(&'a String, &'a ResourceRecord)> {
     let mut causes: Vec<_> =
         record.resources.iter().filter(|(_, row)| statuses.contains(&row.status) && !record.has_found_gone(row)).collect();

@@ -27,6 +27,7 @@ const MAX_NAMES: usize = 12;
 /// How many resources can wait for each other in a row: as deep as stacks are nested.
 const MAX_DEPTH: usize = 100;
 
+/// Returns the report as a whole HTML document.
 pub(super) fn page(report: &Report) -> String {
     let (run, view) = (&report.run, &report.view);
     let problems = problems(report);
@@ -80,15 +81,18 @@ struct LeftForOneReason<'a> {
     waiting: Vec<&'a ResourceReport>,
 }
 
-/// A refusal leaves every resource. Only those with a code have caused it.
+/// Says whether the page shows the resource as a problem, because it is left. A refusal leaves every resource. Only those with a
+/// code have caused it.
 fn is_problem(row: &ResourceReport, report: &Report) -> bool {
     row.is_left() && (row.code.is_some() || !report.result.is_refusal())
 }
 
+/// Says whether a refusal has left the resource alone, although the resource has not caused it.
 fn is_untouched(row: &ResourceReport, report: &Report) -> bool {
     !is_problem(row, report) && (row.is_left() || row.outcome.is_none() && report.view.outcome == Outcome::Refused)
 }
 
+/// Groups the resources that are left by their reason, and adds each one that only waits to the group of its cause.
 fn problems(report: &Report) -> Vec<LeftForOneReason<'_>> {
     let left: BTreeMap<&str, &ResourceReport> =
         report.resources.iter().filter(|row| is_problem(row, report)).map(|row| (row.id.as_str(), row)).collect();
@@ -121,6 +125,7 @@ fn problems(report: &Report) -> Vec<LeftForOneReason<'_>> {
     problems
 }
 
+/// Returns the card for the resources that are left for one reason: their names, the reason, what to do, and what waits for them.
 fn card(problem: &LeftForOneReason<'_>, stack: &str, tone: Tone) -> Markup {
     let first = problem.resources[0];
     html! {
@@ -145,6 +150,7 @@ fn card(problem: &LeftForOneReason<'_>, stack: &str, tone: Tone) -> Markup {
     }
 }
 
+/// Returns a resource's name with its type, physical ID and construct path.
 fn named(row: &ResourceReport, stack: &str) -> Markup {
     html! { (labelled(row.name(stack), &row.resource_type, &row.physical_id)) (construct_path(row.construct_path.as_deref())) }
 }
@@ -157,6 +163,7 @@ fn labelled(name: &str, resource_type: &str, physical_id: &str) -> Markup {
     }
 }
 
+/// Returns the section `What to do next`, which is empty without steps and for a stack that stays on purpose.
 fn next(report: &Report) -> Markup {
     html! {
         @if !report.next_steps.is_empty() && report.view.outcome != Outcome::StaysOnPurpose {
@@ -169,6 +176,7 @@ fn next(report: &Report) -> Markup {
     }
 }
 
+/// Returns the section `Still in AWS`, with one card for the leftovers of each kind and reason.
 fn leftovers(report: &Report) -> Markup {
     let mut groups: BTreeMap<(&str, &str), Vec<&Leftover>> = BTreeMap::new();
     for left in &report.leftovers {
@@ -194,12 +202,13 @@ fn leftovers(report: &Report) -> Markup {
     }
 }
 
-/// By the ID of the resource.
+/// Returns the construct paths by the ID of their resources.
 fn construct_paths(report: &Report) -> BTreeMap<&str, &str> {
     report.resources.iter().filter_map(|row| Some((row.id.as_str(), row.construct_path.as_deref()?))).collect()
 }
 
-/// The final snapshots of a teardown are among its leftovers.
+/// Returns the section on what the teardown does, which only a dry run has. The final snapshots of a teardown are among its
+/// leftovers.
 fn effects(report: &Report) -> Markup {
     html! {
         @if report.run.dry_run && !report.effects.is_empty() {
@@ -209,6 +218,7 @@ fn effects(report: &Report) -> Markup {
     }
 }
 
+/// Returns the section `Plan` with the expected time and the levels of deletes. It is empty without a forecast.
 fn plan(report: &Report) -> Markup {
     let paths = construct_paths(report);
     let name = |id: &str| paths.get(id).copied().unwrap_or(name_in(&report.run.stack, id)).to_owned();
@@ -224,6 +234,7 @@ fn plan(report: &Report) -> Markup {
     }
 }
 
+/// Returns the folded table of all resources, each with its type, result and time.
 fn resources(report: &Report) -> Markup {
     html! {
         @if !report.resources.is_empty() {
@@ -248,6 +259,7 @@ fn resources(report: &Report) -> Markup {
     }
 }
 
+/// Returns the table of the log groups that `deleteLogs` has chosen, each with its result.
 fn log_groups(report: &Report) -> Markup {
     html! {
         @if !report.log_groups.is_empty() {
@@ -270,6 +282,7 @@ fn log_groups(report: &Report) -> Markup {
     }
 }
 
+/// Returns the words for a resource's result in a table, such as `retained` or `would be deleted`.
 fn outcome(row: &ResourceReport) -> &'static str {
     match row.outcome {
         Some(Status::Deleted) if row.already => "did not exist any more",
@@ -284,6 +297,7 @@ fn outcome(row: &ResourceReport) -> &'static str {
     }
 }
 
+/// Returns the section `This run`: its execution, caller, options, role and states.
 fn about(report: &Report) -> Markup {
     let run = &report.run;
     let set = option_flags(&Request { options: run.options.clone(), ..Request::default() }, RequestOption::ALL);

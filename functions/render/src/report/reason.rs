@@ -12,12 +12,15 @@ pub fn reason(row: &ResourceRecord) -> (Option<&str>, Option<&str>) {
     (row.reason.as_ref().map(Reason::name).or(code), row.message.as_deref().or(message))
 }
 
-/// What a person does about a resource. For one that `skipGuarded` left, the preflight check decides.
+/// Returns what a person does about a resource, without the options that the run may not offer, or `None` if there is no advice.
+/// For one that `skipGuarded` left, the preflight check decides.
 pub(crate) fn advice(row: &ResourceRecord, run: &Run) -> Option<&'static str> {
     let advice = row.remedy().map(Remedy::advice).or_else(|| advice_of_reason(row))?;
     Some(advice.allowed(|option| run.may_offer(option)))
 }
 
+/// Returns the advice for the resource's reason. For one that is guarded or still waits, that is the reason of its preflight
+/// check.
 fn advice_of_reason(row: &ResourceRecord) -> Option<Advice> {
     let found = match row.preflight_result.as_ref() {
         Some(Preflight::Refuses { reason, .. }) => Some(Reason::Ebb(*reason)),
@@ -31,6 +34,7 @@ fn advice_of_reason(row: &ResourceRecord) -> Option<Advice> {
     }
 }
 
+/// Returns AWS's error code if the resource's delete has failed with one.
 pub fn aws_code(row: &ResourceRecord) -> Option<&str> {
     match &row.reason {
         Some(Reason::Aws(code)) if row.status == Status::Failed => Some(code),

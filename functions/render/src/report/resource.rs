@@ -50,6 +50,7 @@ pub(super) fn log_groups(record: &RunRecord) -> Vec<ResourceReport> {
     record.traces.log_deletes.iter().map(|(id, row)| ResourceReport { next_step: None, ..one(record, id, row) }).collect()
 }
 
+/// Returns the report's entry for one resource, with display-safe texts.
 fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let planned = record.run.dry_run && row.status == Status::Waiting;
     let (code, message) = reason(row);

@@ -14,11 +14,12 @@ use crate::command::Ebb;
 use crate::page::{headline, page};
 use crate::view::{Length, ProblemGroup, ResultView, StackLine, said};
 
+/// Returns the report of a sweep as a whole HTML document.
 pub fn sweep_page(report: &SweepReport) -> String {
     sweep_page_with(report, None)
 }
 
-/// The same page, whose commands do not name the installation's defaults.
+/// Returns the report of a sweep as a whole HTML document, whose commands do not name the installation's defaults.
 pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> String {
     let commands = Commands::new(Ebb::from_execution(&report.execution, defaults), &report.sweep);
     let request = json!({"name": report.name, RequestOption::OnlyLeftovers.field(): report.sweep.is_of_leftovers()});
@@ -60,6 +61,7 @@ pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> Str
     page(&format!("{name}: {}", view.title()), &body)
 }
 
+/// Returns the HTML card for a group of problems: its title, its entries and its ways out.
 fn card(group: &ProblemGroup) -> Markup {
     html! {
         div.card.(group.tone.unwrap_or(Tone::Note).class()) {
@@ -70,6 +72,7 @@ fn card(group: &ProblemGroup) -> Markup {
     }
 }
 
+/// Returns the table of the chosen stacks with their results, and for a plan with their typical times.
 fn stacks(view: &ResultView) -> Markup {
     html! {
         table {

@@ -90,6 +90,7 @@ fn longest_chain(chain: &[&ResourceReport], stack: &str) -> Markup {
     }
 }
 
+/// Returns the row of one delete in the time line. `slow` marks a delete for which everything waited.
 fn bar(row: &ResourceReport, report: &Report, scale: &Scale, slow: bool) -> Markup {
     let (left, width) = (scale.left(row), scale.width(row));
     let label = row.duration_ms.map_or_else(|| "not finished".to_owned(), duration);
@@ -119,6 +120,7 @@ struct Scale {
 }
 
 impl Scale {
+    /// Returns a scale from the run's start to the end of its last delete, or to the run's end if a delete has not finished.
     fn from_report(report: &Report) -> Self {
         let ends = report.resources.iter().filter_map(|row| row.ended_at);
         let running = report.resources.iter().any(|row| row.started_at.is_some() && row.ended_at.is_none());
@@ -139,15 +141,18 @@ impl Scale {
         self.percent(time.clamp(self.from, self.to) - self.from)
     }
 
+    /// Returns where the resource's bar begins, in percent of the scale.
     fn left(&self, row: &ResourceReport) -> f64 {
         self.at(row.started_at.unwrap_or(self.from))
     }
 
+    /// Returns the length of the resource's bar in percent. An unfinished delete reaches to the end.
     fn width(&self, row: &ResourceReport) -> f64 {
         (self.at(row.ended_at.unwrap_or(self.to)) - self.left(row)).max(0.0)
     }
 
-    /// `0:00`, `1:00`, … in minutes and seconds, or in hours and minutes when the run took that long.
+    /// Returns the label and the position in percent of each mark of the axis: `0:00`, `1:00`, … in minutes and seconds, or in
+    /// hours and minutes when the run took that long.
     fn marks(&self) -> Vec<(String, f64)> {
         let seconds = (self.to - self.from) / 1000;
         let in_hours = self.step >= 1_800;

@@ -6,10 +6,13 @@ use ebb_model::text;
 pub(crate) const WHAT: &str = "this run switched its deletion protection off and did not switch it on again";
 const RUNNING: &str = "this run started the stopped cluster for its delete, and it still runs: stop it, or tear down again";
 
+/// Says whether this run has switched the resource's deletion protection off, and has neither deleted it nor switched that on
+/// again.
 pub(crate) fn is_unprotected(row: &ResourceRecord) -> bool {
     row.status != Status::Deleted && row.callback_context.is_unprotected()
 }
 
+/// Returns a warning for each deletion protection that the run has left off, and for each cluster that it has left running.
 pub fn warnings(record: &RunRecord) -> Vec<String> {
     let rows = record.resources.iter().chain(&record.traces.log_deletes).filter(|(_, row)| is_unprotected(row));
     let running = record.clusters_left_running().into_iter().map(|id| format!("{}: {RUNNING}", text::display(id)));

@@ -19,8 +19,8 @@ const DIGEST_LENGTH: usize = 12;
 pub(super) const REPLACEABLE: char = '?';
 
 impl Restore<'_> {
-    /// It changes if a script of today would do something else. For example, a colleague has saved a table meanwhile, and the
-    /// older script would undo that.
+    /// Returns a short digest of what the restore would do. It changes if a script of today would do something else. For example,
+    /// a colleague has saved a table meanwhile, and the older script would undo that.
     pub fn digest(&self) -> String {
         let mut facts = Vec::new();
         for ways in self.coming() {
@@ -47,8 +47,8 @@ impl Restore<'_> {
     }
 }
 
-/// The words by which a script knows today's data. What it imports may be left again. Any other data may not, because that
-/// would then be the stack's latest.
+/// Returns the words by which a script knows today's data: the ID of what it imports, and the entry of all other data. What it
+/// imports may be left again. Any other data may not, because that would then be the stack's latest.
 pub fn known_data(ways: &WaysBack) -> Vec<String> {
     let mut known = Vec::new();
     for data in ways.for_restore.iter().flat_map(|facts| &facts.listed) {

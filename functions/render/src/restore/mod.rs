@@ -39,13 +39,15 @@ pub struct Restore<'a> {
 }
 
 impl<'a> Restore<'a> {
-    /// The stacks that it deploys. The old app must not be deployed over a living stack that a pattern happens to match.
+    /// Returns the stacks that the restore deploys: those that a person has named exactly, and those that await their deployment.
+    /// The old app must not be deployed over a living stack that a pattern happens to match.
     fn coming(&self) -> Vec<&'a WaysBack> {
         let mut coming = self.stacks.clone();
         coming.retain(|ways| self.takes(ways));
         coming
     }
 
+    /// Says whether the restore includes the stack, because a person has named it exactly or it awaits its deployment.
     fn takes(&self, ways: &WaysBack) -> bool {
         self.names.contains(&ways.stack) || matches!(ways.comeback, Comeback::Undeployed | Comeback::Imported)
     }
@@ -71,7 +73,8 @@ impl<'a> Restore<'a> {
         Some(saves)
     }
 
-    /// A teardown deletes last what the others need, so that region is deployed first. cdkd finds the order within a region.
+    /// Groups the stacks to deploy by region, beginning with the region that was torn down last. A teardown deletes last what the
+    /// others need, so that region is deployed first. cdkd finds the order within a region.
     fn by_region(&self) -> Vec<Vec<&'a WaysBack>> {
         let mut by_region: BTreeMap<&str, Vec<&WaysBack>> = BTreeMap::new();
         for ways in self.coming() {
@@ -82,6 +85,7 @@ impl<'a> Restore<'a> {
         regions
     }
 
+    /// Returns the `ebb save` commands for the data with these names, or `None` if one of them cannot be printed.
     fn save(&self, ways: &WaysBack, names: &[String]) -> Option<Vec<String>> {
         let mut commands = Vec::new();
         for names in in_requests(names) {
@@ -91,7 +95,7 @@ impl<'a> Restore<'a> {
         Some(commands)
     }
 
-    /// What `ebb leftovers` says about the restore.
+    /// Returns what `ebb leftovers` says about the restore, or `None` if there is nothing to import, to save or to warn of.
     pub fn in_words(&self) -> Option<ProblemGroup> {
         let coming = self.coming();
         let first = *coming.first()?;
@@ -141,7 +145,7 @@ impl<'a> Restore<'a> {
     }
 }
 
-/// Each as `LogicalId=physical ID`.
+/// Returns each import as `LogicalId=physical ID`, with a `?` after the logical ID of one that a deployment can create again.
 fn import_arguments(ways: &WaysBack) -> Vec<String> {
     let Some(way) = &ways.with_data else { return Vec::new() };
     let mut imports = Vec::new();

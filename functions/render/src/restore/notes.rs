@@ -39,6 +39,7 @@ impl Summary {
 }
 
 impl Restore<'_> {
+    /// Says which stacks and which data come back, what comes back empty or stays saved, and what can go wrong.
     pub fn summary(&self) -> Summary {
         let mut summary = Summary { warnings: self.warnings(), ..Summary::default() };
         for ways in self.coming() {
@@ -66,19 +67,25 @@ impl Restore<'_> {
         summary
     }
 
+    /// Lists `names` in one line, after the stack's name if there are several stacks. Returns `None` without names.
     fn note_for_stack(&self, ways: &WaysBack, names: &[String]) -> Option<String> {
         if names.is_empty() { None } else { Some(format!("{}{}", self.lead(ways), listed(names))) }
     }
 
+    /// Returns `Stack: ` for the beginning of a note, or an empty text if a person has named only this stack and it has one
+    /// region.
     fn lead(&self, ways: &WaysBack) -> String {
         let is_alone = self.names == [ways.stack.as_str()] && !self.has_several_regions();
         if is_alone { String::new() } else { format!("{}: ", self.label(ways)) }
     }
 
+    /// Returns the stack's name, with its region if the restore has several.
     fn label(&self, ways: &WaysBack) -> String {
         text::display(&if self.has_several_regions() { format!("{} in {}", ways.stack, ways.region) } else { ways.stack.clone() })
     }
 
+    /// Returns the warnings for each stack that comes back, for each one that is left out, and for an undo that `DenyOptions`
+    /// forbids.
     pub(super) fn warnings(&self) -> Vec<String> {
         let deploys = self.is_possible();
         let mut warnings = Vec::new();
@@ -100,6 +107,7 @@ impl Restore<'_> {
     }
 }
 
+/// Returns the warning that names the data which a deployment can delete, or `None` if there is none.
 pub(super) fn danger_of_push(ways: &WaysBack) -> Option<String> {
     if ways.exposed.is_empty() {
         None
@@ -108,6 +116,8 @@ pub(super) fn danger_of_push(ways: &WaysBack) -> Option<String> {
     }
 }
 
+/// Returns what can go wrong when the stack is deployed again. `deploys` says whether the restore deploys anything. If it does
+/// not, a stack without old data gets only the warnings about deletes.
 fn warnings_for_stack(ways: &WaysBack, deploys: bool) -> Vec<String> {
     let mut warnings = Vec::from_iter(danger_of_push(ways));
     if !ways.deleted_since.is_empty() {
@@ -135,7 +145,8 @@ fn warnings_for_stack(ways: &WaysBack, deploys: bool) -> Vec<String> {
     warnings
 }
 
-/// Apart from the log groups, for which the script has a check.
+/// Returns the warning that names the resources whose names would fail the deployment, or `None` if there are none. It leaves out
+/// the log groups, for which the script has a check.
 pub(super) fn names_in_the_way(ways: &WaysBack) -> Option<String> {
     let mut in_the_way = match (&ways.with_data, &ways.without_data) {
         (Some(way), _) => way.still_in_the_way.clone(),
@@ -149,6 +160,7 @@ pub(super) fn names_in_the_way(ways: &WaysBack) -> Option<String> {
     Some(format!("The deployment fails until you rename or delete {}.", listed(&in_the_way)))
 }
 
+/// Returns the warnings about the data to restore, such as a second copy, or data that no import restores.
 fn warnings_for_data(way: &WithData) -> Vec<String> {
     let mut warnings = Vec::new();
     if way.has_other_lives {

@@ -25,7 +25,8 @@ const NO_PUSH: &str =
 const SAVED_BY_OTHERS: &str = r#"[ -z "$saved_by_others" ] || printf '%s\n' "This data stays saved, because someone else may have saved it, too:$saved_by_others""#;
 
 impl Restore<'_> {
-    /// `context` has the values of `-c`. `None` if there is nothing to deploy, or if a name cannot be written into a command.
+    /// Returns the shell script that restores the stacks. `context` has the values of `-c`. `None` if there is nothing to deploy,
+    /// or if a name cannot be written into a command.
     pub fn script(&self, context: &[String]) -> Option<String> {
         if !self.is_possible() || self.all_saves().is_none() {
             return None;
@@ -98,6 +99,7 @@ impl Restore<'_> {
         conditions
     }
 
+    /// Returns the comment at the top of the script: how to run it, what comes back, and the warnings.
     fn header(&self, summary: &Summary) -> String {
         let mut lines = vec![format!("Restores {}. Run it with sh, in the folder of the CDK app.", summary.stacks.join(", "))];
         lines.push("Without a terminal, as in CI, add --yes.".to_owned());
@@ -112,7 +114,7 @@ impl Restore<'_> {
         Vec::from_iter(lines.iter().map(|line| format!("# {}", text::display(line)).trim_end().to_owned())).join("\n")
     }
 
-    /// The lines of `for_each_saving`.
+    /// Returns the lines of the script's `for_each_saving`: one for each saving that the script undoes later.
     fn savings(&self) -> String {
         let mut lines = String::new();
         for ways in self.coming() {
@@ -124,7 +126,8 @@ impl Restore<'_> {
         lines
     }
 
-    /// The commands of step 2. Data that no import restores stays saved.
+    /// Returns the commands of step 2, which saves the data, or `None` if one cannot be printed. Data that no import restores
+    /// stays saved.
     fn saves(&self) -> Option<Vec<String>> {
         let mut lines = vec!["for_each_saving save".to_owned()];
         for ways in self.coming() {
@@ -137,6 +140,7 @@ impl Restore<'_> {
         Some(lines)
     }
 
+    /// Returns the `ebb restore --check` with which the script asks Ebb about one stack.
     fn check_of(&self, ways: &WaysBack, check: Check, values: &[String]) -> String {
         self.ebb.write_at(
             Verb::Restore.with_name(&ways.stack).flags([Flag::Check(check, values)]),
@@ -144,6 +148,7 @@ impl Restore<'_> {
         )
     }
 
+    /// Returns the script's checks: that its steps are still current, that the app fits, and that no old log group is in the way.
     fn checks(&self) -> Vec<String> {
         let digest = [self.digest()];
         let is_current = Verb::Restore.alone().names(self.names).flags([Flag::Check(Check::Steps, &digest)]);
@@ -177,6 +182,7 @@ impl Restore<'_> {
         lines
     }
 
+    /// Returns the script's last lines, which say what is restored and what stays saved, and check the keys of buckets.
     fn ending(&self, summary: &Summary) -> Vec<String> {
         let mut said = vec![String::new(), format!("Restored {}. Your pipeline can deploy again.", summary.stacks.join(", "))];
         if !summary.stays_saved.is_empty() {
@@ -196,6 +202,7 @@ impl Restore<'_> {
         lines
     }
 
+    /// Returns the script's lines that warn if a bucket no longer has its old key, and that print the command to set it back.
     /// cdkd takes the template's key for the present one, so no deployment sets it back.
     fn checks_of_keys(&self, ways: &WaysBack) -> Vec<String> {
         let mut lines = Vec::new();
@@ -209,7 +216,8 @@ impl Restore<'_> {
     }
 }
 
-/// The `first` words stand in one line, and the `separator` comes before each further one.
+/// Quotes all `words` for a shell, and joins them. The `first` words stand in one line, and the `separator` comes before each
+/// further one.
 fn quoted_all(words: &[String], separator: &str, first: usize) -> String {
     let mut text = String::new();
     for (n, word) in words.iter().enumerate() {

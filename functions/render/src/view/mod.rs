@@ -62,16 +62,18 @@ impl ResultView {
     }
 }
 
-/// A message of a run as a sentence for people.
+/// Returns a message of a run as a sentence for people, with the flags of `ebb` in place of the fields of a request.
 pub fn said(message: &str) -> String {
     sentence(&with_flags(message))
 }
 
+/// Returns the words with a capital first letter.
 fn title(words: &str) -> String {
     let mut letters = words.chars();
     letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
 }
 
+/// Returns the message as a sentence for people, with the crash after it. The result's meaning replaces an empty message.
 fn message(result: RunResult, message: &str, crash: Option<&Crash>) -> String {
     let message = if message.is_empty() { result.meaning() } else { message };
     said(&crash.map_or_else(|| message.to_owned(), |crash| format!("{message}: {crash}")))

@@ -34,6 +34,7 @@ pub enum Length {
 }
 
 impl Length {
+    /// Returns how many stacks a screen of this length names for one problem.
     pub(super) fn names(self) -> usize {
         match self {
             Length::Terminal => 5,
@@ -69,12 +70,14 @@ pub struct Way {
 }
 
 impl ProblemGroup {
+    /// Returns a group with these entries and no ways out.
     pub(crate) fn list(title: &str, tone: Tone, entries: Vec<Entry>) -> ProblemGroup {
         ProblemGroup { title: title.to_owned(), tone: Some(tone), entries, ways: Vec::new() }
     }
 }
 
 impl Entry {
+    /// Returns an entry that has only a text, without stacks and details.
     pub(crate) fn plain(text: String) -> Entry {
         Entry { stacks: String::new(), text, details: Vec::new() }
     }
@@ -147,6 +150,7 @@ struct Group<'a> {
     shared: Vec<&'a str>,
 }
 
+/// Joins the problems that have the same title, the same ways out and the same shared sentences, so that each is told once.
 pub fn group(problems: &[Problem], length: Length) -> Vec<ProblemGroup> {
     let mut having: HashMap<[&str; 2], Vec<usize>> = HashMap::new();
     for (n, problem) in problems.iter().enumerate() {
@@ -182,6 +186,7 @@ impl Group<'_> {
         self.problems.iter().map(|problem| 1 + problem.more_alike).sum()
     }
 
+    /// Lays the group out: each stack with its own sentences, then the shared ones once, and the ways out.
     fn told(&self, length: Length) -> ProblemGroup {
         let (first, unnamed) = (self.problems[0], self.size() - self.problems.len());
         let (mut entries, mut only_named) = (Vec::new(), Vec::new());
@@ -210,7 +215,8 @@ impl Group<'_> {
         ProblemGroup { title: title(&first.title) + &how_many, tone: first.tone, entries, ways }
     }
 
-    /// In a large group, one command stands for all that differ only in the name.
+    /// Returns the group's way out with the number `n`, with each distinct command of its stacks. In a large group, one command
+    /// stands for all that differ only in the name.
     fn way(&self, n: usize, length: Length) -> Way {
         let first = self.problems[0];
         let NextCommand { effect, command } = first.commands[n].clone();

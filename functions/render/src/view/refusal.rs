@@ -18,6 +18,7 @@ const MAX_RESOURCES: usize = 6;
 const MAX_EXPORTS: usize = 1;
 
 impl TeardownEnd<'_> {
+    /// Returns the view with the short names of resources, and without what a refusal would say twice.
     pub fn brief_view(mut self) -> ResultView {
         let is_refused = self.outcome == Outcome::Refused;
         self.situation.reader.is_below_refusal = is_refused;
@@ -44,6 +45,7 @@ impl ResultView {
         self
     }
 
+    /// Shortens a refusal: to its gist if the view has commands, or to a list of the stacks that use this one.
     fn tell_once(&mut self, output: &RunOutput) {
         // Without a command, only the sentences have the ways out.
         if !self.commands.is_empty()
@@ -56,6 +58,7 @@ impl ResultView {
         }
     }
 
+    /// Replaces the message with the number of stacks that use this one, and the problems with a list of what each uses.
     fn tell_users(&mut self, used_by: &UsedBy, output: &RunOutput) {
         let mut rows = rows(used_by, &self.name, output);
         let is_cut = used_by.more.contains_key("used");
@@ -96,11 +99,12 @@ pub(crate) fn gist(output: &RunOutput) -> Option<String> {
     Some(if begins_with_stack && !words.ends_with('.') { words + "." } else { sentence(&words) })
 }
 
+/// Returns the stacks that use this one, or `None` unless the output also says what they use.
 fn users(output: &RunOutput) -> Option<&UsedBy> {
     output.used_by.as_deref().filter(|used_by| !used_by.used.is_empty())
 }
 
-/// One for each stack that uses `stack`.
+/// Returns an entry for each stack that uses `stack`, with the first resources and exports that it uses.
 fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
     let mut rows = Vec::new();
     for uses in used_by.used.chunk_by(|one, other| one.by == other.by) {
@@ -117,6 +121,7 @@ fn rows(used_by: &UsedBy, stack: &str, output: &RunOutput) -> Vec<Entry> {
     rows
 }
 
+/// Names a used resource or export for people, and says so if only its name shows the use.
 fn name(used: &Used, stack: &str, output: &RunOutput) -> String {
     if used.is_export {
         return format!("the export {}", text::display(&used.id));

@@ -24,6 +24,8 @@ pub struct StackLine {
 }
 
 impl ResultView {
+    /// Returns the view of a sweep or of its plan. Without `commands`, it offers none. `length` limits how many stacks a problem
+    /// names.
     pub fn from_sweep(output: &SweepOutput, request: &Value, commands: Option<&Commands>, length: Length) -> ResultView {
         let (outcome, is_plan) = (Outcome::from_sweep(output, request), output.result == RunResult::DryRun);
         let line = |stack: &StackReport| {
@@ -76,6 +78,7 @@ enum InHeadline {
     Stuck,
 }
 
+/// Returns a sweep's headline, and which of its numbers the message need not repeat.
 fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String, InHeadline) {
     let counts = &output.counts;
     let finer = output.finer_counts;
@@ -133,7 +136,7 @@ fn results(counts: &Counts, finer: FinerCounts) -> String {
     parts.join(", ")
 }
 
-/// A refusal has only the whole message.
+/// Returns the sweep's message without what the headline says. A refusal has only the whole message.
 fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String {
     let Some(mut parts) = output.message_parts.clone() else { return output.message.clone() };
     let mut counts = output.counts;
@@ -147,6 +150,7 @@ fn news(output: &SweepOutput, in_headline: InHeadline, length: Length) -> String
     parts.message(&counts, &output.stuck, output.over_max_stacks)
 }
 
+/// Returns the sweep's warnings as sentences, the vital ones first, and counts those that only the report has.
 fn warnings(output: &SweepOutput) -> Vec<String> {
     let more = |list: &str, about: &str| {
         output.more.get(list).map(|more| format!("The report has {}{about}.", count(*more, "more warning")))
@@ -158,6 +162,7 @@ fn warnings(output: &SweepOutput) -> Vec<String> {
     vital.chain(those(false)).chain(more(WarningGroup::MORE_OTHERS, "")).collect()
 }
 
+/// Finds out whether the stacks and locations of an output differ in their regions or accounts.
 fn places(output: &SweepOutput) -> Places {
     let chosen = output.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]);
     let excluded = output.excluded.iter().filter(|one| one.is_notable()).map(|one| [one.region.as_str(), ""]);
@@ -166,6 +171,8 @@ fn places(output: &SweepOutput) -> Places {
 }
 
 impl Problem {
+    /// Describes a stack that the sweep has not chosen: it needs attention, waits for another stack, or just stays. It has no
+    /// commands.
     pub fn not_chosen(stack: &Excluded, places: Places) -> Problem {
         let (title, tone) = match stack.problem {
             Some(_) => ("needs attention", Some(Tone::Bad)),
@@ -193,7 +200,8 @@ struct Problems<'a> {
 }
 
 impl Problems<'_> {
-    /// What a plan would do to data comes first, and always names every stack. Then comes what needs attention.
+    /// Returns all problems of the sweep in groups. What a plan would do to data comes first, and always names every stack. Then
+    /// comes what needs attention.
     fn all(&self, stacks: &[StackLine], length: Length) -> Vec<ProblemGroup> {
         let output = self.output;
         let effects = [
@@ -231,11 +239,13 @@ impl Problems<'_> {
         groups
     }
 
+    /// Returns a problem with this title for a chosen stack, without details and commands.
     fn about(&self, stack: &StackReport, title: &str, tone: Option<Tone>) -> Problem {
         let (name, place) = (stack.stack.clone(), self.places.suffix(&stack.region, &stack.account));
         Problem { title: title.to_owned(), tone, name, place, owner: stack.owner.clone(), ..Problem::default() }
     }
 
+    /// Returns a problem that lists these `resources` for each stack that has some, and that the planned sweep would tear down.
     fn effect(&self, title: &str, tone: Option<Tone>, resources: fn(&StackReport) -> &Vec<String>) -> Vec<Problem> {
         let is_affected =
             |stack: &&StackReport| !resources(stack).is_empty() && stack.plan.outlook.is_some_and(Outlook::is_torn_down);
@@ -247,6 +257,7 @@ impl Problems<'_> {
         self.output.stacks.iter().filter(is_affected).map(effect).collect()
     }
 
+    /// Describes a chosen stack that is not deleted: why, and what stays with it. One that stays on purpose gets no commands.
     fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine, length: Length) -> Problem {
         let why = if length == Length::Mail && stack.gist.is_some() { stack.gist.clone() } else { stack.why_left() };
         let commands = if *outcome != Outcome::StaysOnPurpose { self.commands } else { None };
@@ -294,6 +305,7 @@ impl Problems<'_> {
         }
     }
 
+    /// Returns the group of the locations that could not be read, each with its error, or `None` if all were read.
     fn unreadable(&self) -> Option<ProblemGroup> {
         let mut entries = Vec::new();
         for location in &self.output.locations {

@@ -41,6 +41,7 @@ impl<'a> TeardownEnd<'a> {
         TeardownEnd { situation, output, outcome }
     }
 
+    /// Returns the view with the long names of resources, for JSON and `--verbose`.
     pub fn whole_view(&self) -> ResultView {
         ResultView::with_names(self, Naming::Long)
     }
@@ -52,6 +53,7 @@ impl ResultView {
         TeardownEnd::new(output, request, execution, ebb).whole_view()
     }
 
+    /// Makes the view of a teardown, with its advice. `names` says how its problems name the resources.
     pub(super) fn with_names(end: &TeardownEnd<'_>, names: Naming<'_>) -> ResultView {
         let TeardownEnd { ref situation, output, outcome } = *end;
         let request = &situation.request;
@@ -86,7 +88,8 @@ impl ResultView {
         view
     }
 
-    /// The view has a command for each of the `offered` inputs.
+    /// Adds the stacks that use this one, and the resources that are left or guarded. If guards refuse a plan, it also replaces
+    /// the message. The view has a command for each of the `offered` inputs.
     fn add_problems(&mut self, output: &RunOutput, request: &Request, offered: &[NextInput], names: Naming<'_>) {
         // The message has room for only a few uses.
         if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
@@ -115,7 +118,8 @@ impl ResultView {
         self.add_resources("These cannot be deleted, and stay in the stack", &plan.left, plan.more.get("left"), names);
     }
 
-    /// Resources with the same fix stand together, and the fix follows the last of them.
+    /// Adds a group with this title that says why each resource is left, unless it would be empty. `more` counts the unlisted
+    /// ones. Resources with the same fix stand together, and the fix follows the last of them.
     fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>, names: Naming<'_>) {
         let mut resources: Vec<&LeftResource> = resources.iter().collect();
         resources.sort_by_key(|resource| (resource.next_step.is_none(), &resource.next_step));
@@ -132,11 +136,13 @@ impl ResultView {
     }
 }
 
+/// Returns the `ebb restore` for the stack, or `None` unless a retained name will fail its next deployment.
 fn way_back(output: &RunOutput, request: &Request, ebb: &Ebb) -> Option<NextCommand> {
     output.warning_kinds.get(&WarningKind::RetainedNames)?;
     ebb.advise("A retained name will fail its next deployment. To restore what can come back", Verb::Restore.alone(), request)
 }
 
+/// Returns a teardown's headline, which counts what is left after a partial or a stopped run.
 fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Request) -> String {
     let counts = if is_plan { Counts::default() } else { output.counts.unwrap_or_default() };
     let noun = if request.is_of_leftovers() { "leftover" } else { "resource" };
@@ -147,7 +153,8 @@ fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Reque
     }
 }
 
-/// If a command has the option that deletes the resource, its own advice needs only the other way.
+/// Returns the resource without the advice that one of the `offered` inputs already gives. If a command has the option that
+/// deletes the resource, its own advice needs only the other way.
 fn without_offered_advice(resource: &LeftResource, offered: &[NextInput]) -> LeftResource {
     let code = Code::ALL.iter().find(|code| Some(code.name()) == resource.code.as_deref());
     let option = code.and_then(|code| code.option()).and_then(RequestOption::from_field);
@@ -168,6 +175,7 @@ pub fn whole_causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<St
     if left.is_empty() { vec![said(message)] } else { why_all_left(left, stack, Naming::Long) }
 }
 
+/// Returns a line for each resource that says why it is left, and a hint at the protect tag if that applies.
 pub(super) fn why_all_left(left: &[LeftResource], stack: &str, names: Naming<'_>) -> Vec<String> {
     left.iter().map(|one| why_left_as(one, stack, names)).chain(hint_at_protect_tag(left).map(said)).collect()
 }
@@ -177,6 +185,7 @@ pub fn why_left(resource: &LeftResource, stack: &str) -> String {
     why_left_as(resource, stack, Naming::Short(&ShortNames::default()))
 }
 
+/// Returns the line `name: reason (code).` for a resource that is left. It omits a code that adds nothing to the reason.
 fn why_left_as(resource: &LeftResource, stack: &str, names: Naming<'_>) -> String {
     let path = resource.construct_path.as_deref();
     let name = match names {

@@ -43,7 +43,8 @@ impl Group {
         self.stacks.iter().filter(|row| row.n == n).flat_map(|row| row.after.iter().chain(&row.follows)).copied().collect()
     }
 
-    /// Starts the first stack or cycle that is free. At most `at_once` stacks run, or one larger cycle.
+    /// Marks the first free stack or cycle as running and returns it, or returns `None` if none can start now. At most `at_once`
+    /// stacks run, or one larger cycle.
     pub fn start_next(&mut self, at_once: usize) -> Option<Start> {
         let running = self.stacks.iter().filter(|row| row.status == Status::Running).count();
         let mut waiting = self.stacks.iter().filter(|row| row.status == Status::Waiting).map(GroupRow::with_cycle);
@@ -69,6 +70,7 @@ impl Group {
         }
     }
 
+    /// Says whether all other stacks for which these `members` wait have ended or are blocked.
     fn are_free(&self, members: &[usize]) -> bool {
         let mut others = self.stacks.iter().filter(|other| !members.contains(&other.n) && !other.is_over());
         !others.any(|other| self.stacks.iter().any(|row| members.contains(&row.n) && row.waits_for(other)))
@@ -105,12 +107,14 @@ impl GroupRow {
         }
     }
 
+    /// Returns the numbers of this stack and of the others of its cycle, sorted.
     fn with_cycle(&self) -> Vec<usize> {
         let mut members = [&[self.n], self.goes_with.as_slice()].concat();
         members.sort_unstable();
         members
     }
 
+    /// Says whether this stack starts only after `other` has ended. A row without a name waits for every row that has one.
     fn waits_for(&self, other: &GroupRow) -> bool {
         let comes_last = self.stack.is_empty() && !other.stack.is_empty();
         comes_last || self.after.contains(&other.n) || self.follows.contains(&other.n)

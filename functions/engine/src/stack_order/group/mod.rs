@@ -101,6 +101,7 @@ pub enum Status {
 }
 
 impl Group {
+    /// Returns the group with this number at step 0, in which all its stacks wait.
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
@@ -167,7 +168,8 @@ impl Group {
         self
     }
 
-    /// For a caller that takes one stack after the other: the first that can start now, with the others of its cycle that can.
+    /// Returns the first stack that can start now, with the others of its cycle that can. This is for a caller that takes one
+    /// stack after the other.
     pub fn next_turn(&self) -> Vec<&GroupRow> {
         let mut free = self.all_free(false);
         let Some(first) = free.next() else { return Vec::new() };
@@ -184,6 +186,8 @@ impl Group {
         together::needs_check(row, &self.stacks)
     }
 
+    /// Returns all stacks whose next execution can start now, however many already run. While the group plans ahead, these are
+    /// only the stacks to plan.
     fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &GroupRow> {
         let is_planning_ahead = self.is_planning_ahead();
         let to_plan = self.to_plan_ahead();
@@ -239,8 +243,8 @@ impl Group {
         tied.any(|one| one.stack == other.stack && one.region == other.region && (!one.is_gone() || one.written == other.written))
     }
 
-    /// Lets a stack stay whole for a neighbour that came after the choice. That is a failure only if no later sweep can delete
-    /// that neighbour.
+    /// Lets the stack `n` stay whole for a neighbour that came after the choice, and blocks its producers. That is a failure only
+    /// if no later sweep can delete that neighbour.
     pub fn let_wait(&mut self, n: usize, why: &Excluded) {
         let Some(row) = self.stacks.iter_mut().find(|row| row.n == n) else { return };
         row.status = if why.problem.is_some() { Status::Ended } else { Status::Blocked };
@@ -257,7 +261,7 @@ impl Group {
         }
     }
 
-    /// The place of a waiting stack, and the name of its consumer that stays.
+    /// Finds a waiting stack that has to stay, and returns its index and the name of the stack because of which it stays.
     fn next_blocked(&self) -> Option<(usize, String)> {
         let staying: Vec<&GroupRow> = self.stacks.iter().filter(|row| row.stays()).collect();
         self.stacks.iter().enumerate().filter(|(_, row)| row.status == Status::Waiting).find_map(|(at, row)| {
@@ -338,11 +342,13 @@ impl GroupRow {
         group.iter().filter(|other| self.after.contains(&other.n) || self.follows.contains(&other.n))
     }
 
+    /// Says whether the stack has ended or is blocked, whatever its result is.
     fn is_over(&self) -> bool {
         matches!(self.status, Status::Ended | Status::Blocked)
     }
 
-    /// For `afterPlans`, if its dry run has made a plan.
+    /// Returns the name of its dry run's plan for `afterPlans`, or `None` without one. In a real sweep, a stack that is over has
+    /// none.
     fn plan_name(&self, dry_run: bool) -> Option<String> {
         let id = if dry_run {
             self.result.as_ref().filter(|result| result.guarded.is_some())?.run_id.as_deref()?
@@ -358,6 +364,7 @@ impl GroupRow {
         self.check == Some(Check::Running)
     }
 
+    /// Says whether its teardown or its dry run is running or queued.
     fn is_in_wave(&self) -> bool {
         self.status == Status::Running || self.is_being_checked()
     }
@@ -366,22 +373,25 @@ impl GroupRow {
         self.result.as_ref().is_some_and(StackResult::is_gone)
     }
 
+    /// Says whether its teardown was refused because someone has decided that it stays.
     pub(crate) fn is_spared(&self) -> bool {
         self.result.as_ref().is_some_and(StackResult::is_spared)
     }
 
+    /// Says whether the stack is blocked, or has ended without being gone.
     pub(crate) fn stays(&self) -> bool {
         self.status == Status::Blocked || (self.status == Status::Ended && !self.is_gone())
     }
 }
 
-/// A stack as [`GroupRow::blocked_by`] has it.
+/// Returns `Stack in region`, display-safe, as [`GroupRow::blocked_by`] has it.
 pub(crate) fn place(stack: &str, region: &str) -> String {
     text::display(&format!("{stack} in {region}"))
 }
 
-/// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown is named like a
-/// plan, so it sends nothing. That of a dry sweep sends only its event. A second teardown has `.2` after its number.
+/// Returns the name of a stack's execution, `{sweepId}-{location}.{n}-{stack}` cut to 80 characters: unique, and easy to
+/// recognise. The dry run before a teardown is named like a plan, so it sends nothing. That of a dry sweep sends only its event.
+/// A second teardown has `.2` after its number.
 fn execution_name(sweep: &Sweep, location: usize, row: &GroupRow) -> String {
     let prefix = match (row.is_being_checked(), sweep.dry_run) {
         (true, _) => PLAN_PREFIX,

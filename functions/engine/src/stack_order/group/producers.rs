@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 use super::{Check, Group, GroupRow, Status};
 
 impl Group {
-    /// The stacks whose dry runs come next: such producers, and the stacks before them. A cycle has its own dry runs.
+    /// Returns the stacks whose dry runs come next: producers that have access to their importers, and the stacks before them. A
+    /// cycle has its own dry runs.
     pub(super) fn to_plan_ahead(&self) -> BTreeSet<usize> {
         let is_waiting = |row: &&GroupRow| row.status == Status::Waiting;
         let importers = self.stacks.iter().filter(is_waiting).filter(|row| !row.granted_to.is_empty());
@@ -42,18 +43,21 @@ impl Group {
         found
     }
 
-    /// No teardown starts meanwhile.
+    /// Says whether dry runs for producers with access to their importers are running or still to start. No teardown starts
+    /// meanwhile.
     pub(super) fn is_planning_ahead(&self) -> bool {
         self.stacks.iter().any(|row| row.is_being_checked() && row.goes_with.is_empty()) || !self.to_plan_ahead().is_empty()
     }
 
-    /// Whether the stack's next execution is such a dry run. It also is if the producer has dropped out since the stack was found free.
+    /// Says whether the stack's next execution is a dry run ahead of the teardowns, for a producer with access to its importer.
+    /// It also is if the producer has dropped out since the stack was found free.
     pub(super) fn starts_ahead(&self, row: &GroupRow) -> bool {
         self.to_plan_ahead().contains(&row.n) || row.before(&self.stacks).any(GroupRow::is_planned_ahead)
     }
 }
 
 impl GroupRow {
+    /// Says whether the stack is in no cycle, has ended its dry run, clean or not, and waits for its teardown.
     fn is_planned_ahead(&self) -> bool {
         self.status == Status::Waiting && self.goes_with.is_empty() && matches!(self.check, Some(Check::Passed | Check::Failed))
     }

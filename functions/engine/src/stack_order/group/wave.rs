@@ -115,7 +115,8 @@ impl GroupRow {
         self.turn == Some(Turn::Queued)
     }
 
-    /// In the plan of a sweep, the dry runs of a cycle do not depend on each other.
+    /// Says whether the stack has to start together with the others of its cycle. In the plan of a sweep, the dry runs of a cycle
+    /// do not depend on each other.
     fn starts_with_others(&self, dry_run: bool) -> bool {
         !dry_run && !self.goes_with.is_empty()
     }

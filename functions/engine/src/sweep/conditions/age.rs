@@ -37,7 +37,8 @@ enum Cause<'a> {
 }
 
 impl Pushes {
-    /// `period` is the age at which the stack is due, in seconds.
+    /// Returns the moment from which the age counts: the latest of `deployed_at`, its own push and the push of a needed stack.
+    /// The last one adds at most one `period`. `period` is the age at which the stack is due, in seconds.
     pub(super) fn start(&self, deployed_at: Millis, period: u64) -> Start<'_> {
         let mut start = Start { at: deployed_at, cause: Cause::State };
         if let Some(push) = self.own.as_ref().filter(|push| push.started_at > start.at) {
@@ -49,7 +50,7 @@ impl Pushes {
         start
     }
 
-    /// Without the runs of which Ebb knows only the start.
+    /// Returns these pushes without the runs of which Ebb knows only the start.
     pub(super) fn certain(&self) -> Pushes {
         let is_read = |push: &Push| !matches!(push.end, PushEnd::Unread(_));
         Pushes { own: self.own.clone().filter(is_read), needed_stack: self.needed_stack.clone().filter(is_read) }
@@ -57,6 +58,7 @@ impl Pushes {
 }
 
 impl Start<'_> {
+    /// Returns when the stack is due, which is `period` seconds after this start.
     pub(super) fn due(&self, period: u64) -> Millis {
         self.at.saturating_add(period.saturating_mul(1000))
     }
@@ -70,7 +72,7 @@ impl Start<'_> {
 }
 
 impl Facts {
-    /// The error, if the stack is due at `now` unless a run that Ebb cannot read is a push.
+    /// Returns an error if the stack is due at `now` unless a run that Ebb cannot read is a push. Otherwise returns `None`.
     pub(super) fn doubt_of_age(&self, period: u64, now: Millis) -> Option<RunError> {
         let deployed_at = self.deployed_at.unwrap_or(0);
         if self.pushes.start(deployed_at, period).due(period) <= now
@@ -84,7 +86,8 @@ impl Facts {
         })
     }
 
-    /// The longer of `olderThan` and the stack's lifetime, in seconds. A stack has to meet both.
+    /// Returns the longer of `olderThan` and the stack's lifetime, in seconds, or `None` if there is neither. A stack has to meet
+    /// both.
     fn period(&self, select: &Select) -> Option<u64> {
         let named = select.lifetime_tag.as_ref().map(|tag| self.tags.get(tag).lifetime(tag, self.deployed_at));
         match (named, self.ttl(select)) {
@@ -95,14 +98,16 @@ impl Facts {
 }
 
 impl Select {
-    /// A fixed date and `deployedBefore` depend on the state alone.
+    /// Says whether pushes count for a stack's age, as they do with `olderThan` and `lifetimeTag`. A fixed date and
+    /// `deployedBefore` depend on the state alone.
     pub fn counts_pushes(&self) -> bool {
         self.older_than.is_some() || self.lifetime_tag.is_some()
     }
 }
 
 impl Tree {
-    /// The moment from which `select` counts its age. Without a period, only its own pushes count.
+    /// Returns the moment from which `select` counts its age, or `None` if its state is unreadable or has no time. Without a
+    /// period, only its own pushes count.
     pub fn last_push_at(&self, select: &Select) -> Option<Millis> {
         let facts = self.facts.as_ref().ok()?;
         Some(facts.pushes.certain().start(facts.deployed_at?, facts.period(select).unwrap_or(0)).at)

@@ -25,8 +25,8 @@ pub(super) struct ReadStack<'a> {
 }
 
 impl ReadStack<'_> {
-    /// Why the stack stays. A problem counts only if no other condition leaves the stack out: a sweep for one team's stacks does
-    /// not fail because of another team's date.
+    /// Returns why the stack stays, or `None` if it meets all conditions on age and tags. A problem counts only if no other
+    /// condition leaves the stack out: a sweep for one team's stacks does not fail because of another team's date.
     pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
         let too_young =
             select.older_than.and_then(|age| self.too_young(age)).or_else(|| self.deployed_since(select.deployed_before?));
@@ -41,19 +41,21 @@ impl ReadStack<'_> {
         other_tags.chain(too_young).chain(not_due).chain(alive).min_by_key(|unmet| unmet.problem.is_some())
     }
 
-    /// A stack that no sweep can tear down. It needs attention unless a condition leaves it out anyway.
+    /// Returns the exclusion of a stack that no sweep can tear down. It needs attention unless a condition leaves it out anyway.
     pub(super) fn left_for(&self, select: &Select, run_error: &RunError) -> Excluded {
         let is_meant = self.unmet(select).is_none_or(|unmet| unmet.problem.is_some());
         if is_meant { Excluded::judged(self.tree, run_error) } else { Excluded::refused(self.tree, run_error) }
     }
 
+    /// Returns an exclusion unless the stack is known to be at least `age` seconds old.
     fn too_young(&self, age: u64) -> Option<Excluded> {
         self.younger_than(age, ExclusionReason::TooYoung, |start| {
             format!("it was deployed on {} UTC, less than {} before the sweep", day_and_time(start.at), in_words(age))
         })
     }
 
-    /// `period` is in seconds. `reason` has the words for a stack that was deployed itself.
+    /// Returns an exclusion unless the stack is known to be at least `period` seconds old. `reason` has the words for a stack
+    /// that was deployed itself.
     fn younger_than(&self, period: u64, why: ExclusionReason, reason: impl Fn(&age::Start<'_>) -> String) -> Option<Excluded> {
         let Some(deployed_at) = self.facts.deployed_at else { return Some(self.without_time(why)) };
         if let Some(doubt) = self.facts.doubt_of_age(period, self.now) {
@@ -71,7 +73,8 @@ impl ReadStack<'_> {
         Some(self.stays(why, &reason))
     }
 
-    /// Every deployment writes its time, so a state without one was not deployed since.
+    /// Returns an exclusion if the stack was deployed at `since` or later. Every deployment writes its time, so a state without
+    /// one was not deployed since.
     fn deployed_since(&self, since: Millis) -> Option<Excluded> {
         let at = self.facts.deployed_at.filter(|at| *at >= since)?;
         Some(self.stays(
@@ -80,6 +83,7 @@ impl ReadStack<'_> {
         ))
     }
 
+    /// Returns why the stack is not due by the date in `tag`, or `None` if that date is over. A stack without the tag is not due.
     fn not_due(&self, tag: &str) -> Option<Excluded> {
         let reason = match self.facts.due.date(tag, self.facts.deployed_at) {
             TagReading::Is(at) if at <= self.now => return None,
@@ -90,6 +94,7 @@ impl ReadStack<'_> {
         Some(self.stays(ExclusionReason::NotDue, &reason))
     }
 
+    /// Returns why the stack is not due by the lifetime in `tag`, or `None` if that is over. A stack without the tag is not due.
     fn alive(&self, tag: &str) -> Option<Excluded> {
         let seconds = match self.facts.tags.get(tag).lifetime(tag, self.facts.deployed_at) {
             TagReading::Is(seconds) => seconds,
@@ -99,6 +104,7 @@ impl ReadStack<'_> {
         self.within_lifetime(seconds)
     }
 
+    /// Returns an exclusion unless a lifetime of `seconds` is known to be over.
     fn within_lifetime(&self, seconds: u64) -> Option<Excluded> {
         self.younger_than(seconds, ExclusionReason::NotDue, |start| {
             format!("it is due on {} UTC, {} after its last deployment", day_and_time(start.due(seconds)), in_words(seconds))
@@ -113,6 +119,7 @@ impl ReadStack<'_> {
             && dates.all(|tag| !self.facts.tags.get(tag).is_missing(self.facts.deployed_at))
     }
 
+    /// Returns an exclusion unless the whole stack has `tag` with the value `wanted`. `*` stands for any value.
     fn other_value(&self, tag: &str, wanted: &str) -> Option<Excluded> {
         let found = self.facts.tags.get(tag);
         let reason = match found.hash(self.facts.deployed_at) {
@@ -126,6 +133,7 @@ impl ReadStack<'_> {
         Some(self.stays(ExclusionReason::OtherTags, &reason))
     }
 
+    /// Returns the reason for a stack of which no resource has `tag`.
     fn untagged(&self, tag: &str) -> String {
         match self.facts.is_trimmed {
             true => format!("it was torn down in part, and no resource that is left has the tag {tag}. Tear it down by its name"),
@@ -133,6 +141,7 @@ impl ReadStack<'_> {
         }
     }
 
+    /// Returns the exclusion of a stack whose state has no time. Such a stack needs attention.
     fn without_time(&self, why: ExclusionReason) -> Excluded {
         self.stays(why, "its state does not say when it was written").with(Problem::UnreadableDate)
     }

@@ -24,6 +24,7 @@ impl<'a> NamePatterns<'a> {
         NamePatterns { select, stacks, names: glob::exact(&select.names).ok(), exclude: glob::any_case(&select.exclude).ok() }
     }
 
+    /// Returns why the names or `exclude` leave the stack out, or `None` if they mean it. Without names, they mean every stack.
     pub(crate) fn unmet(&self, tree: &Tree) -> Option<Excluded> {
         // Both names select a nested stack that has outlived its root.
         let own = [tree.stack.as_str(), root_of(&tree.stack)];
@@ -39,7 +40,8 @@ impl<'a> NamePatterns<'a> {
 }
 
 impl Select {
-    /// The numbers of the trees that match its names and tags, in any region. One whose state cannot be read may have the tags.
+    /// Returns the numbers of the trees that match its names and tags, in any region. One whose state cannot be read may have the
+    /// tags.
     pub fn matching(&self, trees: &[Tree]) -> Vec<usize> {
         let names = NamePatterns::from_select(self);
         let mut matching = Vec::new();

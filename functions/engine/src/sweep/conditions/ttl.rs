@@ -28,7 +28,7 @@ impl Select {
 }
 
 impl Facts {
-    /// `None` without the tag, and if the sweep does not obey it.
+    /// Returns what the tag `ttl` says, or `None` without the tag and if the sweep does not obey it.
     pub(super) fn ttl(&self, select: &Select) -> Option<Ttl> {
         if select.lifetime_tag.is_some() || select.is_of_exact_names() {
             return None;
@@ -44,13 +44,15 @@ impl Facts {
 }
 
 impl Tree {
-    /// Whether its age matters to the sweep because of this tag.
+    /// Says whether the sweep obeys a lifetime in the stack's tag `ttl`, so that its age matters. A date does not count.
     pub fn has_ttl(&self, select: &Select) -> bool {
         self.facts.as_ref().is_ok_and(|facts| matches!(facts.ttl(select), Some(Ttl::Seconds(_))))
     }
 }
 
 impl ReadStack<'_> {
+    /// Returns an exclusion if the tag `ttl` still spares the stack or cannot be read. Returns `None` if the sweep does not obey
+    /// it.
     pub(super) fn within_ttl(&self, select: &Select) -> Option<Excluded> {
         match self.facts.ttl(select)? {
             Ttl::Seconds(seconds) => self.within_lifetime(seconds),

@@ -88,12 +88,14 @@ impl Previews {
         self.number_of.iter().filter(|(_, number)| numbers.contains(number)).map(|(stack, _)| stack.clone()).collect()
     }
 
+    /// Records that `stack` makes its preview wait. Does nothing for a stack that stands alone.
     pub fn note(&mut self, stack: &StackRef, why: InUse) {
         if let Some(number) = self.number(stack) {
             self.in_use.entry(number).or_default().insert(stack.clone(), why);
         }
     }
 
+    /// Returns the number of the stack's preview, or `None` if it stands alone.
     pub(super) fn number(&self, stack: &StackRef) -> Option<usize> {
         self.number_of.get(stack).copied()
     }
@@ -107,7 +109,7 @@ impl Previews {
         uses.iter().find(|(_, why)| !matches!(why, InUse::Unknown(_))).map(|(other, _)| other)
     }
 
-    /// Refuses a stack whose preview is in use.
+    /// Refuses a stack whose preview is in use, and fails if Ebb could not read a keep or a lock of that preview.
     pub fn check(&self, stack: &StackRef) -> Result<()> {
         let Some(uses) = self.uses(stack) else { return Ok(()) };
         let mut causes = Vec::new();
@@ -146,11 +148,13 @@ impl Previews {
         Some(if !is_kept && tree.is_long_overdue(select, now) { waiting.with(Problem::PreviewInUse) } else { waiting })
     }
 
+    /// Returns the stacks that make the preview of `stack` wait, each with why, or `None` if there are none.
     fn uses(&self, stack: &StackRef) -> Option<&BTreeMap<StackRef, InUse>> {
         self.in_use.get(&self.number(stack)?)
     }
 }
 
+/// Returns the stacks that `select` matches, and the `locked` ones without a state whose names it matches. None is nested.
 fn members(trees: &[Tree], locked: &[StackRef], select: &Select) -> Vec<Member> {
     let mut members = Vec::new();
     for n in select.matching(trees) {
@@ -170,7 +174,8 @@ fn members(trees: &[Tree], locked: &[StackRef], select: &Select) -> Vec<Member> 
     members
 }
 
-/// The index has only a hash of each value.
+/// Returns the hash of the tag `preview`, or `None` if the stack has no single value that names a preview. `true` names none. The
+/// index has only a hash of each value.
 fn preview_tag(tree: &Tree) -> Option<ValueHash> {
     let facts = tree.facts.as_ref().ok()?;
     let value = facts.tags.get(TAG).hash(facts.deployed_at)?;
@@ -184,7 +189,8 @@ fn preview_tag(tree: &Tree) -> Option<ValueHash> {
     (value != NO_SINGLE_VALUE).then_some(value)
 }
 
-/// `Platform-1` is no part of `Shop-pr-1` if `Shop-pr-2` imports from it.
+/// Removes the members that are a shared platform of another member. `Platform-1` is no part of `Shop-pr-1` if `Shop-pr-2`
+/// imports from it.
 fn without_platforms(mut members: Vec<Member>, trees: &[Tree]) -> Vec<Member> {
     let by_tree = BTreeMap::from_iter(members.iter().filter_map(|member| Some((member.tree?, member))));
     let mut platforms = BTreeSet::new();
@@ -200,7 +206,8 @@ fn without_platforms(mut members: Vec<Member>, trees: &[Tree]) -> Vec<Member> {
 }
 
 impl Member {
-    /// One preview can also borrow from another. `Shop-pr-1-Data` stays a part of its preview if `Shop-pr-2-Api` reads from it.
+    /// Says whether this stack, from which `reader` reads, is a shared platform and so part of no preview. One preview can also
+    /// borrow from another. `Shop-pr-1-Data` stays a part of its preview if `Shop-pr-2-Api` reads from it.
     fn is_platform_of(&self, reader: &Member) -> bool {
         if self.tag.is_some() && self.tag == reader.tag {
             return false;
@@ -229,7 +236,8 @@ fn group(members: &[Member]) -> Vec<usize> {
     stack_order::groups(&joined)
 }
 
-/// The sweep's regions do not count: a stack that was deployed today in another region shows a use, too.
+/// Returns why the stack's state makes its preview wait, or `None` if the stack is due. The sweep's regions do not count: a stack
+/// that was deployed today in another region shows a use, too.
 fn use_by_state(tree: &Tree, select: &Select, now: Millis) -> Option<InUse> {
     let Ok(facts) = &tree.facts else { return Some(InUse::NeedsAttention) };
     match (ReadStack { tree, facts, now }).unmet(select) {

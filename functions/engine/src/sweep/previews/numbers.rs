@@ -14,7 +14,8 @@ pub(super) struct Numbers {
 }
 
 impl Numbers {
-    /// `None` if the name has no number. An account ID and the digit of a region are none.
+    /// Returns the numbers that stand between hyphens in a name, also after `pr` or `mr`, or `None` if it has none. An account ID
+    /// and the digit of a region are none.
     pub(super) fn in_name(name: &str) -> Option<Numbers> {
         let name = name.to_ascii_lowercase();
         let parts: Vec<&str> = name.split('-').collect();
@@ -31,7 +32,7 @@ impl Numbers {
     }
 }
 
-/// A region has three parts, or four as in `us-gov-west-1`.
+/// Says whether the last of these parts of a name form a region's name. A region has three parts, or four as in `us-gov-west-1`.
 fn ends_with_region(parts: &[&str]) -> bool {
     let [.., direction, _] = parts else { return false };
     let ends_with = |length: usize| is_region(&parts[parts.len().saturating_sub(length)..].join("-"));

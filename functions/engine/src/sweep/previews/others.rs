@@ -24,7 +24,8 @@ pub struct OtherPreviews {
 }
 
 impl OtherPreviews {
-    /// `stack` has these `nodes`. It and the `others` are no nested stacks.
+    /// Collects the numbers and tags that tell the preview of `stack` from others. `stack` has these `nodes`. It and the `others`
+    /// are no nested stacks.
     pub fn new<'a>(stack: &'a str, nodes: &[Node], others: impl Iterator<Item = &'a str>) -> OtherPreviews {
         let mut numbers_by_start: BTreeMap<String, BTreeSet<Vec<String>>> = BTreeMap::new();
         for numbers in others.chain([stack]).filter_map(Numbers::in_name) {
@@ -42,7 +43,8 @@ impl OtherPreviews {
         OtherPreviews { own_numbers: Numbers::in_name(stack), own_tags: &own_tags - &flags, numbers_by_start, flags }
     }
 
-    /// `summaries` are those of the stack and its nested stacks.
+    /// Says whether the numbers in its name or its tag `preview` show that `stack` belongs to another preview. `summaries` are
+    /// those of the stack and its nested stacks.
     pub fn contains<'a>(&self, stack: &str, summaries: impl Iterator<Item = &'a StateSummary>) -> bool {
         let mut tags = BTreeSet::new();
         for tag in summaries.filter_map(|summary| summary.tags.get(TAG)) {
@@ -62,6 +64,7 @@ impl OtherPreviews {
         !tags.is_empty() && !self.own_tags.is_empty()
     }
 
+    /// Says whether another name begins with the same words and has other numbers.
     fn is_one_of_several(&self, numbers: &Numbers) -> bool {
         self.numbers_by_start.get(&numbers.start).is_some_and(|all| all.len() > 1)
     }

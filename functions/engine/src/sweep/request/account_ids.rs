@@ -18,6 +18,7 @@ impl SweepRequest {
         self.account_ids.iter().enumerate().map(|(n, id)| self.account_by_id(n, id)).collect()
     }
 
+    /// Returns the entry of `accounts` for `accountIds[n]`. Refuses an ID that is not valid or is named twice.
     fn account_by_id(&self, n: usize, id: &str) -> Result<Account> {
         let field = format!("accountIds[{n}]");
         require(is_account(id), &field, "is not an account's id of 12 digits, in quotes")?;

@@ -121,6 +121,7 @@ impl SweepRequest {
         Ok(SweepRequest { notice_hours, ..Self::read(Input::parse(request, EXAMPLE)?)? })
     }
 
+    /// Reads a request without its notice, and checks all fields but `select` and the accounts.
     fn read(mut input: Input<'_>) -> Result<Self> {
         input.refuse_misplaced(InputKind::Sweep)?;
         for field in [RequestOption::RetainResources.field(), RequestOption::ConfirmResources.field()] {
@@ -147,7 +148,8 @@ impl SweepRequest {
         Ok(request)
     }
 
-    /// The locations with the stacks to look for. `default_prefix` is the installation's.
+    /// Checks `select` and the accounts, and returns a location for each account, with `totalLimit` as its highest `limit`.
+    /// `default_prefix` is the installation's.
     pub fn locations(&self, default_prefix: &str) -> Result<Vec<Location>> {
         let default_prefix = self.prefix.as_deref().unwrap_or(default_prefix);
         if let Some(select) = &self.select {
@@ -206,6 +208,7 @@ pub fn refuse_overlap(locations: &[Location]) -> Result<()> {
 }
 
 impl Account {
+    /// Checks the account and returns its location. Its own `select` replaces `common`, but keeps the exclusions of that.
     fn location(&self, field_prefix: &str, common: Option<&Select>, default_prefix: &str) -> Result<Location> {
         let target = Target { role_arn: self.role_arn.clone(), external_id: self.external_id.clone() };
         require(
@@ -242,7 +245,8 @@ impl Account {
 }
 
 impl Select {
-    /// `field_prefix` is the path of the object, such as `select.`.
+    /// Refuses names, patterns, regions, tags and a limit that are not valid. `field_prefix` is the path of the object, such as
+    /// `select.`.
     fn check(&self, field_prefix: &str) -> Result<()> {
         const PATTERN: &str = "a pattern: letters, digits, hyphens and ~, with * and ?";
         check_list(
@@ -281,7 +285,8 @@ impl Select {
         Ok(())
     }
 
-    /// Without this check, a forgotten condition would choose every stack. `field` is where the conditions are.
+    /// Refuses a `select` that has no condition on names, age or tags. Without this check, a forgotten condition would choose
+    /// every stack. `field` is where the conditions are.
     fn check_conditions(&self, field: &str) -> Result<()> {
         let has_any = !self.stacks.is_empty() || !self.names.is_empty() || self.older_than.is_some() || self.reads_tags();
         let fix = r#"chooses every stack. Add `stacks`, `names`, `tags`, `olderThan`, `dueTag` or `lifetimeTag`; all stacks are "names": ["*"]"#;
@@ -301,6 +306,7 @@ fn check_regions(field_prefix: &str, regions: &[String]) -> Result<()> {
     check_list(field_prefix, "regions", regions, MAX_LIST, is_region, "a region's name such as us-west-2")
 }
 
+/// Refuses a list with more than `max` elements, or with one that fails `is_one`. `one` says in words what is valid.
 fn check_list(field_prefix: &str, field: &str, list: &[String], max: usize, is_one: fn(&str) -> bool, one: &str) -> Result<()> {
     let field = format_args!("{field_prefix}{field}");
     require(list.len() <= max, field, format_args!("must be a list of at most {max}"))?;

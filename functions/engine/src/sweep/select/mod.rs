@@ -90,7 +90,8 @@ pub struct Earlier {
 }
 
 impl Earlier {
-    /// Among stacks that do not wait for each other, the lowest comes first: those that no sweep has tried, then the longest untried.
+    /// Returns the stack's sort key: when a sweep last left it, then its last push. Among stacks that do not wait for each other,
+    /// the lowest comes first: those that no sweep has tried, then the longest untried.
     pub fn rank(&self, tree: &Tree) -> (Option<Millis>, Option<Millis>) {
         (self.failures.last(tree), tree.last_push_at(&Select::default()))
     }
@@ -181,6 +182,7 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
     (picked, excluded)
 }
 
+/// Returns why a stack whose name matches is not picked, or `None` if its region, state, age and tags allow that.
 fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded> {
     if !is_region(&tree.region) || !is_stack_name(&tree.stack) {
         let message = "its key has no valid stack name or no valid region. If the state names no region, tear the stack down by \
@@ -209,7 +211,8 @@ fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded
     ReadStack { tree, facts, now }.unmet(select)
 }
 
-/// A nested stack that its chosen root does not list, and that outlives the root's teardown. `None` if the request excludes it.
+/// Returns the exclusion of a nested stack that its chosen root does not list, and that outlives the root's teardown. Returns
+/// `None` if the request excludes it.
 pub fn stray(tree: &Tree, select: &Select) -> Option<Excluded> {
     let why = "no parent lists this nested stack, so it outlives the teardown of its root. Tear it down by its own name";
     let is_excluded = glob::any_case(&select.exclude).is_ok_and(|exclude| exclude.is_match(&tree.stack));
@@ -243,6 +246,7 @@ pub fn settle_claims(
     settle_links(sweep, select, trees, judged, &waiting::links(trees, claims), earlier)
 }
 
+/// Does the work of `settle_claims`, with the `links` between the stacks already known.
 pub(crate) fn settle_links(
     sweep: &Sweep,
     select: &Select,
@@ -372,8 +376,8 @@ impl Selection {
         self.warnings.push(message);
     }
 
-    /// Each of the `sharers` has the stacks that record one resource or fill one folder. The last one that can gets to follow the
-    /// others, and its teardown deletes what they share.
+    /// Orders the stacks that record one resource or fill one folder; each of the `sharers` is one such set. The last one that
+    /// can gets to follow the others, and its teardown deletes what they share.
     pub fn order_sharers(&mut self, sharers: &[Vec<StackRef>]) {
         let number =
             |wanted: &StackRef| self.chosen.iter().position(|one| one.stack == wanted.stack && one.region == wanted.region);
@@ -391,16 +395,18 @@ impl Selection {
         self.number_groups();
     }
 
+    /// Returns how many groups the chosen stacks form.
     pub fn groups(&self) -> usize {
         self.chosen.iter().map(|chosen| chosen.group + 1).max().unwrap_or(0)
     }
 }
 
+/// Returns the edges of which both ends are among `nodes`.
 fn among(edges: &[Edge], nodes: &BTreeMap<usize, Forecast>) -> Vec<Edge> {
     edges.iter().copied().filter(|(a, b)| nodes.contains_key(a) && nodes.contains_key(b)).collect()
 }
 
-/// The error for all stacks, if the state of another one could not be read.
+/// Returns the error for all stacks if a state could not be read from the bucket, because it may need any of them.
 fn withheld(trees: &[Tree]) -> Option<RunError> {
     let mut withheld = trees.iter().filter_map(|tree| Some((tree, tree.reads.withheld.as_ref()?)));
     let (tree, why) = withheld.next()?;
@@ -419,6 +425,7 @@ fn unreadable(trees: &[Tree], chosen: &BTreeMap<usize, Forecast>) -> Vec<String>
     unreadable.take(20).map(says).collect()
 }
 
+/// Lists the first 12 of the trees with these numbers, each as `Stack in region`.
 pub(crate) fn names(trees: &[Tree], numbers: &[usize]) -> String {
     let name = |&n: &usize| text::display(&format!("{} in {}", trees[n].stack, trees[n].region));
     numbers.iter().take(12).map(name).collect::<Vec<_>>().join(", ")

@@ -87,7 +87,7 @@ impl Orphans {
 }
 
 impl StuckLeftover {
-    /// `None` unless the entry needs attention.
+    /// Describes an entry with the fields that would delete it, or returns `None` unless it needs attention.
     pub fn from_entry(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
         let usual: &[RequestOption] = match entry.option().and_then(RequestOption::from_field) {
@@ -130,7 +130,7 @@ impl StuckLeftover {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
 
-    /// Those of these entries of the run's list that are old enough for it, or need no age.
+    /// Returns those of these entries of the run's list that need attention, and are old enough for the run or need no age.
     pub fn among<'a>(entries: impl IntoIterator<Item = &'a Entry>, run: &Run) -> Vec<StuckLeftover> {
         let mut all = StuckLeftover::all_that_call(&run.key().stack_ref(), &Vec::from_iter(entries), |entry| entry.calls_in(run));
         for call in all.iter_mut().filter(|call| call.more >= MOST_IDS) {
@@ -144,6 +144,8 @@ impl StuckLeftover {
         StuckLeftover::all_that_call(stack, &Vec::from_iter(entries), |entry| entry.stuck().is_some())
     }
 
+    /// Describes the entries that need attention and for which `calls` is true. Orphans share one, unless a check in AWS has
+    /// refused them.
     fn all_that_call(stack: &StackRef, entries: &[&Entry], calls: impl Fn(&Entry) -> bool) -> Vec<StuckLeftover> {
         let calling: Vec<&Entry> = entries.iter().copied().filter(|entry| calls(entry)).collect();
         let Some(newest) = calling.iter().map(|entry| entry.last_wanted()).max() else {
@@ -169,6 +171,7 @@ impl StuckLeftover {
         stuck.into_iter().map(|call| StuckLeftover { left_before, ..call }).collect()
     }
 
+    /// Returns one leftover that stands for all these orphans, or `None` if there are none or the first needs no attention.
     fn from_orphans(stack: &StackRef, entries: &[&Entry], names: &ShortNames) -> Option<StuckLeftover> {
         let first = entries.first()?;
         let orphans = Orphans::from_entries(entries);
@@ -193,7 +196,7 @@ pub fn calls_in_words(calls: usize, listed: &[StuckLeftover]) -> String {
     format!("{at_least}{}", need_attention(leftovers))
 }
 
-/// For a message.
+/// Returns words such as `2 leftovers need attention`, for a message.
 pub(crate) fn need_attention(leftovers: usize) -> String {
     format!("{} {} attention", count(leftovers, "leftover"), if leftovers == 1 { "needs" } else { "need" })
 }

@@ -5,7 +5,7 @@ use ebb_model::text::count;
 
 use crate::leftovers::{Entry, counted};
 
-/// `name` is that of the first entry.
+/// Says in a few words what the entries are and how they were left. `name` is that of the first entry.
 pub fn in_few_words(entries: &[&Entry], name: &str) -> String {
     let Some(first) = entries.first() else { return String::new() };
     if entries.len() == 1 {
@@ -25,6 +25,7 @@ struct Origin {
 
 const UNKNOWN: Origin = Origin { singular: " of an earlier deployment", plural: " of earlier deployments" };
 
+/// Returns the words that say how a deployment has left the entry, such as `of a failed deployment`.
 fn origin(entry: &Entry) -> Origin {
     let (singular, plural) = match entry.facts.last_seen {
         Some(LastSeen::Removed) => (", which a deployment removed", " that deployments removed"),

@@ -18,7 +18,7 @@ pub struct LocationOutcome {
 }
 
 impl LocationOutcome {
-    /// `None` for the only location of a sweep.
+    /// Returns the location's number, or `None` for the only location of a sweep.
     pub(super) fn number(&self, sweep: &Sweep) -> Option<usize> {
         (sweep.locations.len() > 1).then_some(self.selected.location)
     }

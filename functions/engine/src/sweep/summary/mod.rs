@@ -213,6 +213,7 @@ pub struct SweepReport {
 }
 
 impl SweepOutput {
+    /// Sums up all locations into the sweep's output, and shortens its lists to fit into `MAX_OUTPUT` bytes.
     pub fn from_outcomes(sweep: &Sweep, locations: &[LocationOutcome]) -> Self {
         let mut counts = Counts::default();
         locations.iter().for_each(|location| counts += Counts::from_outcome(location));
@@ -286,7 +287,8 @@ impl SweepOutput {
         output
     }
 
-    /// The names of deleted data matter more than the stacks that the sweep did not mean, but they must not displace a chosen stack.
+    /// Shortens the output by one step: drops the exclusions that are not notable, or else some names of deleted data. The names
+    /// of deleted data matter more than the stacks that the sweep did not mean, but they must not displace a chosen stack.
     /// Returns `false` if no such name is left.
     fn shorten_for_deleted_data(&mut self) -> bool {
         let with_data = Vec::from_iter(self.stacks.iter_mut().filter(|stack| !stack.deleted_data.is_empty()));
@@ -317,6 +319,7 @@ impl SweepOutput {
 }
 
 impl SweepReport {
+    /// Returns the report of a location, or `None` if the location could not be read.
     pub fn from_outcome(sweep: &Sweep, location: &LocationOutcome) -> Option<Self> {
         location.read.as_ref()?;
         let counts = Counts::from_outcome(location);
@@ -389,7 +392,7 @@ impl Counts {
         counts
     }
 
-    /// Low for a location in which something is wrong, high for one in which nothing was chosen.
+    /// Returns a sort key that is low for a location in which something is wrong, and high for one in which nothing was chosen.
     fn urgency(&self) -> (bool, bool) {
         (self.undone() + self.problems + self.stuck == 0, self.chosen == 0)
     }
@@ -400,6 +403,7 @@ impl Counts {
     }
 }
 
+/// Returns how a sweep with these counts and so many `unreadable` locations has ended.
 fn result(dry_run: bool, counts: &Counts, unreadable: usize) -> RunResult {
     match dry_run {
         true => RunResult::DryRun,
@@ -411,11 +415,13 @@ fn result(dry_run: bool, counts: &Counts, unreadable: usize) -> RunResult {
     }
 }
 
-/// No program may take a sweep of leftovers for one that has deleted stacks.
+/// Turns `Deleted` into `LeftoversDeleted` for a sweep of leftovers. No program may take a sweep of leftovers for one that has
+/// deleted stacks.
 fn named(sweep: &Sweep, result: RunResult) -> RunResult {
     if sweep.is_of_leftovers() && result == RunResult::Deleted { RunResult::LeftoversDeleted } else { result }
 }
 
+/// Returns the error of the first location that could not be read, or `Error` if its name is not that of a known failure.
 fn first_error(locations: &[LocationOutcome]) -> RunResult {
     let name = locations.iter().find_map(|location| location.selected.error.as_deref());
     name.and_then(RunResult::from_name).filter(|run_result| !run_result.succeeds()).unwrap_or(RunResult::Error)
@@ -467,7 +473,8 @@ impl Estimate {
     }
 }
 
-/// Stacks that need attention come first, then those that wait. Those that the request does not name come last, because they are the least important.
+/// Returns the stacks of all locations that were not chosen. Stacks that need attention come first, then those that wait. Those
+/// that the request does not name come last, because they are the least important.
 fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
     let mut list = Vec::new();
     for location in locations {
@@ -482,6 +489,7 @@ fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
     list
 }
 
+/// Returns the leftovers of all locations that need attention, each with its account and location.
 fn stuck(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<StuckLeftover> {
     let mut list = Vec::new();
     for location in locations {
@@ -495,6 +503,7 @@ fn stuck(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<StuckLeftover> {
     list
 }
 
+/// Adds up what the deleted stacks have left in AWS. Runs for leftovers do not count.
 fn still_in_aws(locations: &[LocationOutcome]) -> Tally {
     let mut all = Tally::default();
     for (_, groups) in locations.iter().filter_map(|location| location.read.as_ref()) {
@@ -511,6 +520,7 @@ fn accounts(sweep: &Sweep, locations: &[&LocationOutcome]) -> Vec<String> {
     locations.iter().map(|location| location.account(sweep)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
+/// Returns the owners of the chosen stacks, and of the stacks and leftovers that need attention, sorted and each once.
 fn owners(stacks: &[StackReport], excluded: &[Excluded], stuck: &[StuckLeftover]) -> Vec<String> {
     let problem_owners = excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| &stack.owner);
     let problem_owners = problem_owners.chain(stuck.iter().map(|left| &left.owner));

@@ -31,7 +31,7 @@ impl Outlook {
         !matches!(self, Outlook::Refused | Outlook::Waits)
     }
 
-    /// By the stack's own dry run.
+    /// Returns what the sweep would do with a stack, judging only by the stack's own dry run.
     pub(super) fn from_dry_run(sweep: &Sweep, chosen: &Chosen, stack: &StackReport, found: Option<&StackResult>) -> Outlook {
         let is_locked = found.is_some_and(|found| found.is_locked);
         let is_unclean = found.is_some_and(|found| found.is_clean == Some(false));
@@ -52,7 +52,8 @@ impl Outlook {
     }
 }
 
-/// A dry run checks every stack as if those before it were gone. This lets the stacks wait for which that would not be so.
+/// Sets the outlook `Waits` for each stack that waits for one that would stay, even in part. A dry run checks every stack as if
+/// those before it were gone.
 pub(super) fn pass_on(chosen: &[Chosen], stacks: &mut [StackReport]) {
     let stays = |stack: &StackReport| !matches!(stack.plan.outlook, Some(Outlook::Goes | Outlook::Unchecked));
     let next = |stacks: &[StackReport]| {

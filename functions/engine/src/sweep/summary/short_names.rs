@@ -28,7 +28,8 @@ impl SweepOutput {
         self.add_unambiguous(&texts_by_stack(locations));
     }
 
-    /// The names get only the room that the lists leave.
+    /// Adds the short names of the IDs in this output, except those that would be wrong for another stack's text. The names get
+    /// only the room that the lists leave.
     fn add_unambiguous(&mut self, all: &[StackTexts<'_>]) {
         let json = serde_json::json!(self).to_string();
         let mut room = MAX_OUTPUT.saturating_sub(json.len() + r#","shortNames":{}"#.len());
@@ -43,7 +44,7 @@ impl SweepOutput {
         }
     }
 
-    /// The output for a mail or the terminal.
+    /// Returns the output for a mail or the terminal, with short names in place of the logical IDs in its texts.
     #[must_use]
     pub fn with_short_names(mut self) -> SweepOutput {
         for (stack, names) in &self.short_names {
@@ -59,6 +60,7 @@ impl SweepOutput {
     }
 }
 
+/// Returns the reason, the warnings and the short names of each stack that has a result or was not chosen.
 fn texts_by_stack(locations: &[LocationOutcome]) -> Vec<StackTexts<'_>> {
     let mut all = Vec::new();
     for (selection, groups) in locations.iter().filter_map(|location| location.read.as_ref()) {

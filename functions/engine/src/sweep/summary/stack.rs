@@ -105,6 +105,8 @@ impl List for Folding<'_> {
         self.0.len()
     }
 
+    /// Shortens the list to `entries`, from its end: drops stacks that are done, folds those that ended alike, then cuts off the
+    /// rest.
     fn keep(&mut self, entries: usize) {
         for n in (0..self.0.len()).rev() {
             if self.0.len() <= entries {
@@ -197,12 +199,15 @@ impl StackReport {
         }
     }
 
-    /// The place counts, too, because one command may stand for both.
+    /// Says whether both stacks have the same result and reason, so that one entry can stand for both. The place counts, too,
+    /// because one command may stand for both.
     fn has_ended_like(&self, other: &StackReport) -> bool {
         (self.result, self.plan.outlook, &self.message, &self.stays_with, &self.region, self.location)
             == (other.result, other.plan.outlook, &other.message, &other.stays_with, &other.region, other.location)
     }
 
+    /// Returns a report for each chosen stack of a location, in the selection's order. It is empty if the location could not be
+    /// read.
     pub(crate) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
         let Some((selection, groups)) = &location.read else { return Vec::new() };
         let account = location.account(sweep);
@@ -244,6 +249,8 @@ impl StackReport {
         stacks
     }
 
+    /// Makes the report of a chosen stack from its row in its group, without account and outlook. Without a row, it has not
+    /// started.
     fn from_chosen(chosen: &Chosen, row: Option<&GroupRow>, selection: &Selection) -> Self {
         let after = chosen.after.iter().filter_map(|n| selection.chosen.get(*n)).map(|importer| text::display(&importer.stack));
         let is_unchanged = row.is_some_and(was_in_vain);

@@ -26,7 +26,7 @@ pub struct MessageParts {
 }
 
 impl MessageParts {
-    /// `unreadable` are the locations that could not be read.
+    /// Puts the results of a sweep into words. `unreadable` are the locations that could not be read.
     pub(super) fn new(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> Self {
         let mut parts = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
         if counts.chosen > 0 && sweep.is_of_leftovers() {
@@ -42,11 +42,12 @@ impl MessageParts {
         MessageParts { results, ..MessageParts::default() }
     }
 
-    /// For a screen whose headline has the results.
+    /// Replaces the results with `the sweep has chosen` and the subject, for a screen whose headline has the results.
     pub fn drop_results(&mut self) {
         self.results = format!("the sweep has chosen {}", std::mem::take(&mut self.subject));
     }
 
+    /// Joins the parts into the sweep's message, and adds what needs attention and whether `MaxStacks` would refuse the sweep.
     pub fn message(&self, counts: &Counts, calls: &[stuck::StuckLeftover], over_max_stacks: Option<usize>) -> String {
         let mut all = Vec::from_iter((counts.problems > 0).then(|| need_attention(counts.problems)));
         all.extend(
@@ -59,6 +60,7 @@ impl MessageParts {
     }
 }
 
+/// Returns the note that so many stacks wait for others, or `None` for 0.
 pub(super) fn waiting(stacks: usize) -> Option<String> {
     match stacks {
         0 => None,
@@ -67,6 +69,7 @@ pub(super) fn waiting(stacks: usize) -> Option<String> {
     }
 }
 
+/// Returns the note that so many accounts have no state bucket, or `None` for 0.
 pub(super) fn without_bucket(accounts: usize) -> Option<String> {
     match accounts {
         0 => None,
@@ -75,6 +78,7 @@ pub(super) fn without_bucket(accounts: usize) -> Option<String> {
     }
 }
 
+/// Returns words such as `2 stacks need attention`.
 pub fn need_attention(stacks: usize) -> String {
     format!("{} {} attention", count(stacks, "stack"), if stacks == 1 { "needs" } else { "need" })
 }
@@ -84,6 +88,7 @@ fn without_problems(counts: &Counts, result: RunResult, unreadable: usize) -> Ru
     if result == RunResult::Partial { super::result(false, &Counts { problems: 0, ..*counts }, unreadable) } else { result }
 }
 
+/// Says how many of the chosen stacks have ended in which way, such as `3 stacks` and `2 deleted, 1 failed`.
 fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> MessageParts {
     let none = match counts.chosen + counts.excluded {
         0 => "there was no stack to choose".to_owned(),
@@ -136,6 +141,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     MessageParts { subject, results: parts.join(", ") + unchanged, notes: Vec::new() }
 }
 
+/// Says what to do after a sweep: about its problems, its leftovers, `MaxStacks` and the chosen stacks, joined by semicolons.
 pub(super) fn next_step(
     sweep: &Sweep,
     counts: &Counts,
@@ -166,6 +172,7 @@ pub(super) fn next_step(
     steps.join("; ")
 }
 
+/// Says what to do next about the chosen stacks, such as how to confirm a dry run.
 fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
     let again = format!(r#"start the sweep again with "confirm": "{}" instead of "dryRun": true"#, sweep.name);
     match result {
@@ -190,7 +197,7 @@ fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: P
     }
 }
 
-/// The choice has failed in every location. The message has the first error.
+/// Returns the message of a sweep whose choice has failed in every location. The message has the first error.
 fn nothing_read(unreadable: &[LocationReport]) -> String {
     let Some(first) = unreadable.first() else { return RunResult::Error.meaning().to_owned() };
     let why = format!("{}: {}", first.place(), first.message.as_deref().unwrap_or_default());

@@ -37,6 +37,7 @@ pub(crate) struct RunAdvice {
 }
 
 impl RunAdvice {
+    /// Returns the steps, next inputs and choices after a run that has ended with `result`. It is empty if nothing is left to do.
     pub(crate) fn from_record(record: &RunRecord, result: RunResult) -> Self {
         let (same, obstacles) = (NextRequest::after(record, result), obstacles(record));
         let is_guarded = !record.would_begin();
@@ -90,6 +91,7 @@ impl RunAdvice {
         advice
     }
 
+    /// Joins what the steps add to the inputs and the choices. Returns `None` if no part of the first step can be left out.
     pub(crate) fn rest_of_steps(&self) -> Option<String> {
         let first = Some(self.rest_of_first?).filter(|first| !first.is_empty());
         Some(Vec::from_iter(first.into_iter().chain(self.steps.iter().skip(1).map(String::as_str))).join("; "))
@@ -99,7 +101,8 @@ impl RunAdvice {
         RunAdvice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect(), ..RunAdvice::default() }
     }
 
-    /// The stack is deleted. Each nested stack that it did not list needs a teardown of its own, the deepest first.
+    /// Returns the advice for the nested stacks that no parent listed, which is empty if there are none. The stack is deleted.
+    /// Each nested stack that it did not list needs a teardown of its own, the deepest first.
     fn for_strays(record: &RunRecord) -> Self {
         let strays = &record.remains.stray_stacks;
         if strays.is_empty() {
@@ -114,7 +117,7 @@ impl RunAdvice {
         RunAdvice::new("decide what happens to the nested stacks that no parent listed: they stay, with their resources", inputs)
     }
 
-    /// The preflight checks refuse the teardown.
+    /// Returns the advice if the preflight checks refuse the teardown: to skip, to delete or to retain the guarded resources.
     fn for_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
             same.with([RequestOption::SkipGuarded.field()]).input(&format!(
@@ -131,7 +134,7 @@ impl RunAdvice {
         RunAdvice { rest_of_first: Some(rest), ..RunAdvice::new(Refusal::Guarded.next_step(), inputs) }
     }
 
-    /// A dry run that nothing would refuse.
+    /// Returns the advice after a dry run that nothing would refuse: to start the teardown, or to retain what would be left.
     fn for_plan(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // With `skipGuarded`, only a real run finds out what the guarded resources need.
         let left = || obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled());
@@ -149,6 +152,8 @@ impl RunAdvice {
         }
     }
 
+    /// Returns the advice after a teardown that has left resources. The input that retains them comes first, unless a retry can
+    /// help.
     fn for_partial(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         // If the list has no room for all, a guarded resource that is not in it goes on holding what it needs.
         let retain = retaining(record, same, needed_by_guarded(record).chain(ids(obstacles)));
@@ -168,7 +173,7 @@ fn ids<'a>(obstacles: &[Obstacle<'a>]) -> impl Iterator<Item = &'a str> {
     obstacles.iter().map(|obstacle| obstacle.id)
 }
 
-/// How long AWS needs, if a rule says so.
+/// Returns the step after a teardown in part, with how long AWS needs if a rule says so.
 fn when_to_continue(obstacles: &[Obstacle<'_>]) -> String {
     let wait = |obstacle: &Obstacle<'_>| match obstacle.row.remedy() {
         Some(Remedy::Wait(seconds)) => Some(u64::from(seconds) * 1000),
@@ -182,6 +187,8 @@ fn when_to_continue(obstacles: &[Obstacle<'_>]) -> String {
     }
 }
 
+/// Returns the next input that retains `ids`, the guarded resources behind them, and what these would keep in the state. Returns
+/// `None` if `ids` is empty, or if no input can name them.
 fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterator<Item = &'a str>) -> Option<NextInput> {
     let mut ids = ids.peekable();
     ids.peek()?;
@@ -190,7 +197,8 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
     same.retaining(all.into_iter())?.input(&effect)
 }
 
-/// Only a person knows whether CloudFormation has the rest of the stack, too. So this is no input, which a program would follow.
+/// Returns the choice to retain the resources that CloudFormation owns, or `None` if there are none. Only a person knows whether
+/// CloudFormation has the rest of the stack, too. So this is no input, which a program would follow.
 fn retaining_owned<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
     let owned = obstacles.iter().filter(|obstacle| code_of(obstacle.row) == Some(Code::InCloudFormation));
     let next = retaining(record, same, owned.map(|obstacle| obstacle.id))?;
@@ -198,7 +206,8 @@ fn retaining_owned<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles:
     Some(Choice::new(effect, RequestOption::RetainResources.field(), next.request().retain_resources))
 }
 
-/// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.
+/// Returns the choice to retain the obstacles and the planned deletes that have failed before, or `None` if none has. Only a
+/// person knows whether their causes last.
 fn retaining_failed<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
     let is_planned =
         |id: &&String| record.resources.get(*id).is_some_and(|row| row.status == Status::Waiting && row.guard().is_none());
@@ -209,7 +218,8 @@ fn retaining_failed<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles
     Some(Choice::new(effect, RequestOption::RetainResources.field(), next.request().retain_resources))
 }
 
-/// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
+/// Returns the input with the options that delete guarded resources, or `None` if no option helps. It retains those for which
+/// neither an option nor a retry helps.
 fn deleting<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<NextInput> {
     let options: Vec<&str> = obstacles.iter().filter_map(|obstacle| obstacle.way_out.option()).collect();
     if options.is_empty() {
@@ -233,7 +243,8 @@ fn deleting<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obst
     }
 }
 
-/// Only a person can know whether a resource that differs from its record is the stack's own.
+/// Returns the step that names the resources which need `confirmResources`, or `None` if there are none. Only a person can know
+/// whether a resource that differs from its record is the stack's own.
 fn what_to_confirm(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<String> {
     let is_open = |obstacle: &&Obstacle<'_>| obstacle.way_out == WayOut::Confirm;
     let name = |obstacle: &Obstacle<'_>| text::brief(short_id(&record.run.stack, obstacle.id), 100);
@@ -242,6 +253,8 @@ fn what_to_confirm(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Str
     (!names.is_empty()).then_some(step)
 }
 
+/// Returns the choice that confirms the obstacles which need it, with `deleteData` for a vault that has recovery points. Returns
+/// `None` if there is nothing to offer.
 fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> {
     let open = || obstacles.iter().filter(|obstacle| obstacle.way_out == WayOut::Confirm);
     let effect = &format!("If you have checked that {} may be deleted", if open().count() == 1 { "it" } else { "they" });
@@ -254,7 +267,7 @@ fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> 
     choice.map(|choice| choice.and(RequestOption::DeleteData.field(), true)).or_else(only_data)
 }
 
-/// After a plan: the way to delete the data that someone has dismissed, or has named in an earlier `retainResources`.
+/// Returns, after a plan, the choice to delete the data that someone has dismissed, or has named in an earlier `retainResources`.
 fn ending_choices(record: &RunRecord) -> Option<Choice> {
     let mut ids = Vec::new();
     let mut is_any_retained = false;
@@ -272,14 +285,15 @@ fn ending_choices(record: &RunRecord) -> Option<Choice> {
     Some(if is_any_retained { choice.and(RequestOption::DeleteRetained.field(), true) } else { choice })
 }
 
-/// After a plan of leftovers: one way to delete all that earlier deployments have left.
+/// Returns, after a plan of leftovers, one choice that deletes all that earlier deployments have left.
 fn confirming_orphans(record: &RunRecord) -> Option<Choice> {
     let effect = "To delete the orphans, too, with all that a DeletionPolicy retains";
     let choice = record.run.choice_to_confirm(effect, record.orphans_to_confirm())?;
     Some(choice.and(RequestOption::DeleteData.field(), true).and(RequestOption::DeleteRetained.field(), true))
 }
 
-/// After a plan of leftovers. There, deletion protection refuses nothing, and so is no obstacle.
+/// Returns the choice of `removeProtection` after a plan of leftovers, if it helps and is allowed. There, deletion protection
+/// refuses nothing, and so is no obstacle.
 fn past_protection_of_leftovers(record: &RunRecord) -> Option<Choice> {
     let option = RequestOption::RemoveProtection;
     let is_any_protected = record.resources.values().any(|row| row.is_retained() && row.has_reason(Code::Protected));
@@ -287,7 +301,7 @@ fn past_protection_of_leftovers(record: &RunRecord) -> Option<Choice> {
     helps.then(|| Choice::new("To also delete what has deletion protection", option.field(), true))
 }
 
-/// A guard that the `choice` does not lift would refuse it.
+/// Adds `skipGuarded` to the `choice` if a guard that it does not lift would refuse it.
 fn past_other_guards(choice: Choice, record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Choice {
     let is_lifted =
         |way_out: WayOut| way_out == WayOut::Confirm || choice.options().any(|option| way_out.option() == Some(option));
@@ -300,6 +314,8 @@ fn past_other_guards(choice: Choice, record: &RunRecord, obstacles: &[Obstacle<'
         .and(RequestOption::SkipGuarded.field(), true)
 }
 
+/// Returns the step that reminds of the run's `confirmResources` and `deleteRetained`, which no next input repeats, if it had
+/// any.
 fn what_to_repeat(record: &RunRecord) -> Option<String> {
     let run = &record.run;
     let given = [
@@ -311,6 +327,7 @@ fn what_to_repeat(record: &RunRecord) -> Option<String> {
     (!names.is_empty()).then_some(step)
 }
 
+/// Returns the step that names the resources whose delete `DenyOptions` forbids, or `None` if there are none.
 fn what_is_denied(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<String> {
     let name = |obstacle: &Obstacle<'_>| text::brief(short_id(&record.run.stack, obstacle.id), 100);
     let names: Vec<String> = obstacles.iter().filter(|obstacle| obstacle.is_denied).map(name).collect();
@@ -318,6 +335,7 @@ fn what_is_denied(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Stri
     (!names.is_empty()).then_some(step)
 }
 
+/// Returns the steps that warn of a deployment while AWS still deletes, and of deleting the handlers of skipped custom resources.
 fn warnings(record: &RunRecord, result: RunResult) -> impl Iterator<Item = String> {
     let open = record.resources.values().filter(|row| row.is_being_deleted()).count();
     let open = (result != RunResult::DryRun && open > 0).then(|| {

@@ -20,6 +20,7 @@ pub(super) struct NextRequest<'a> {
 }
 
 impl<'a> NextRequest<'a> {
+    /// Returns the request of a run that has ended with `result`, and notes whether the state has recorded what it retains.
     pub(super) fn after(record: &'a RunRecord, result: RunResult) -> Self {
         let is_written = !record.warning_kinds.contains_key(&WarningKind::StateNotWritten);
         NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::from_run(&record.run) }
@@ -30,11 +31,13 @@ impl<'a> NextRequest<'a> {
         NextRequest { run, is_recorded: false, options: Vec::new(), retain, is_cut: false }
     }
 
+    /// Returns a copy that also switches on the options with these field names.
     pub(super) fn with(&self, options: impl IntoIterator<Item = &'a str>) -> Self {
         NextRequest { options: self.options.iter().copied().chain(options).collect(), ..self.clone() }
     }
 
-    /// Also retains as many of these resources (`stack/LogicalId`) as a request can name. `None` if that is none.
+    /// Returns a copy that also retains as many of these resources (`stack/LogicalId`) as a request can name, or `None` if that
+    /// is none. To make room, it drops the earlier ones if the state has recorded them.
     pub(super) fn retaining(&self, ids: impl Iterator<Item = &'a str>) -> Option<Self> {
         let new: Vec<&str> = ids.map(|id| short_id(&self.run.stack, id)).filter(|id| is_resource_id(id)).collect();
         let fits = |ids: &[&str]| ids.len() <= MAX_IDS && ids.iter().map(|id| id.len()).sum::<usize>() <= MAX_ID_BYTES;
@@ -45,12 +48,13 @@ impl<'a> NextRequest<'a> {
         Some(NextRequest { retain: all[..length].to_vec(), is_cut: length < all.len(), ..self.clone() })
     }
 
-    /// What it is about, for the effect of an input.
+    /// Returns `the leftovers` or `the stack`, for the effect of an input.
     pub(super) fn subject(&self) -> &'static str {
         if self.run.is_of_leftovers() { "the leftovers" } else { "the stack" }
     }
 
-    /// `None` if a name in it is not plain ASCII, because people paste this input.
+    /// Returns the confirmed input with the label `effect`, without `goesWith` and the external ID. Returns `None` if a name in
+    /// it is not plain ASCII, because people paste this input.
     pub(super) fn input(&self, effect: &str) -> Option<NextInput> {
         let run = self.run;
         let mut request = Request {

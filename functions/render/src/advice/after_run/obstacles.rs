@@ -15,6 +15,8 @@ pub(super) struct Obstacle<'a> {
     pub(super) is_denied: bool,
 }
 
+/// Returns the resources because of which the stack does not end, each with its way out. That is a retry if the run already had
+/// the option, and to retain the resource if `DenyOptions` forbids it.
 pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
     let given: Vec<String> = record.run.options.given().map(|(name, _)| name).collect();
     let obstacles = record.resources.iter().filter_map(|(id, row)| {
@@ -65,7 +67,7 @@ pub(super) fn is_never_checked(row: &ResourceRecord) -> bool {
     code_of(row) == Some(Code::NotChecked) && may_empty_foreign_bucket(&row.resource_type)
 }
 
-/// `None` if the resource is no obstacle.
+/// Returns what gets a teardown past the resource, or `None` if it is no obstacle.
 fn way_out(row: &ResourceRecord) -> Option<WayOut> {
     if is_never_checked(row) {
         return Some(WayOut::Confirm);

@@ -13,12 +13,13 @@ use crate::view::{Entry, ProblemGroup, Way, said};
 
 const MORE_NAMES: &str = "A failed deployment may have left more names";
 
-/// `request` says where the stack is.
+/// Returns the ways back of one deleted stack, with their commands. `request` says where the stack is.
 pub fn ways_back_in_words(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Vec<ProblemGroup> {
     all_ways_back_in_words(std::slice::from_ref(ways), &ways.stack, ebb, request)
 }
 
-/// For the stacks of one account that `pattern` matches. `place` has their bucket, prefix and role.
+/// Returns the ways back of the stacks of one account that `pattern` matches. Only a stack that it names exactly gets the way
+/// without its data. `place` has their bucket, prefix and role.
 pub fn all_ways_back_in_words(all: &[WaysBack], pattern: &str, ebb: &Ebb, place: &Request) -> Vec<ProblemGroup> {
     let restore = Restore { stacks: all.iter().collect(), names: &[pattern.to_owned()], ebb, place };
     let mut groups = Vec::from_iter(restore.in_words());
@@ -38,6 +39,7 @@ pub(super) fn request_for_stack(ways: &WaysBack, place: &Request) -> Request {
     Request { region: Some(ways.region.clone()), ..place.for_stack(&ways.stack) }
 }
 
+/// Returns the advice to tear down the empty stack of a rolled-back deployment, or `None` without one or if data can come back.
 /// After the way with data, the stack would not be empty any more.
 fn empty_stack(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemGroup> {
     if ways.last_push != LastPush::RolledBack || ways.with_data.is_some() {
@@ -49,7 +51,8 @@ fn empty_stack(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemG
     Some(group)
 }
 
-/// Each has a command of its own, because only a person knows why it was saved. No undo works before a deployment.
+/// Returns the stack's saved data, or `None` if it has none or is only imported so far. Each piece has an undo command of its
+/// own, because only a person knows why it was saved. No undo works before a deployment.
 fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemGroup> {
     if ways.saved.is_empty() || ways.comeback == Comeback::Imported {
         return None;
@@ -72,6 +75,7 @@ fn saved_data(ways: &WaysBack, ebb: &Ebb, request: &Request) -> Option<ProblemGr
     Some(group)
 }
 
+/// Returns the way to deploy the stack without its data: the teardown that frees the names, or else what prevents that.
 fn way_without_data(ways: &WaysBack, way: &WithoutData, ebb: &Ebb, request: &Request) -> ProblemGroup {
     let title = format!("To deploy it without its data, free the name of {}", listed(&way.in_the_way));
     let obstacles = way.obstacles.iter().map(|why| Entry::plain(said(why))).collect();
@@ -101,6 +105,7 @@ fn way_without_data(ways: &WaysBack, way: &WithoutData, ebb: &Ebb, request: &Req
     group
 }
 
+/// Joins the names with commas, display-safe and each once.
 pub(super) fn listed(names: &[String]) -> String {
     let once: indexmap::IndexSet<String> = names.iter().map(|name| text::display(name)).collect();
     Vec::from_iter(once).join(", ")
