@@ -54,6 +54,7 @@ impl AwsAccounts {
         }
     }
 
+    /// Returns an S3 client for `region` with the caller's role. Only clients with the function's own role are reused.
     async fn client(&self, Caller { target, run_id, .. }: Caller<'_>, region: &str) -> Result<Client> {
         let config = self.sessions.config(target, run_id, region).await?;
         if target.is_some() {
@@ -62,8 +63,9 @@ impl AwsAccounts {
         Ok(self.clients.lock().await.entry(region.to_owned()).or_insert_with(|| client(&config)).clone())
     }
 
-    /// A bucket's region. If S3 does not answer it, the function's region with a warning: in the wrong region, a call fails with
-    /// a redirect, so the state never seems to be missing. A failure is not cached.
+    /// Returns a bucket's region, and fails if the bucket is missing or denied. If S3 does not answer it, returns the function's
+    /// region with a warning: in the wrong region, a call fails with a redirect, so the state never seems to be missing. A
+    /// failure is not cached.
     async fn region(&self, at: Caller<'_>, bucket: &str) -> Result<(String, Option<String>)> {
         let key = (at.account.to_owned(), bucket.to_owned());
         if let Some(region) = self.regions.lock().await.get(&key) {
@@ -130,6 +132,7 @@ impl AwsAccounts {
         }
     }
 
+    /// Returns the bucket `name` with its region and the `warnings`, to which it adds one if the region is only a guess.
     async fn state_bucket(&self, at: Caller<'_>, name: &str, mut warnings: Vec<String>) -> Result<StateBucket> {
         let (region, warning) = self.region(at, name).await?;
         warnings.extend(warning);

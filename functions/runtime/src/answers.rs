@@ -31,6 +31,7 @@ pub async fn send(services: &Services, to: &AnswerAddress, run_id: &str, answer:
     }
 }
 
+/// Tries once to write `answer` into the sender's state bucket. Fails if the role belongs to another account than the sender.
 async fn write(services: &Services, to: &AnswerAddress, run_id: &str, answer: &Answer) -> Result<()> {
     let target = Some(&to.target);
     if services.accounts.account(target, run_id).await? != to.account {

@@ -63,8 +63,8 @@ impl Executions for SfnExecutions {
     }
 }
 
-/// Rounds to the nearest millisecond. The service sends seconds as a floating-point number, which may be slightly too low, and
-/// the run's ID depends on the exact start.
+/// Converts a time to the nearest millisecond, or returns `None` if it is out of range. The service sends seconds as a
+/// floating-point number, which may be slightly too low, and the run's ID depends on the exact start.
 pub fn millis(at: &DateTime) -> Option<Millis> {
     Millis::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).ok()
 }

@@ -43,8 +43,8 @@ impl From<Failure> for Diagnostic {
     }
 }
 
-/// Refuses a payload of another protocol, before anything is read or changed. An execution keeps the definition with which it
-/// began, and that has the number, so this stops one that an update has overtaken.
+/// Returns the payload without its protocol number, or refuses one of another protocol, before anything is read or changed. An
+/// execution keeps the definition with which it began, and that has the number, so this stops one that an update has overtaken.
 pub fn verified(mut payload: Value) -> Result<Value, Failure> {
     match protocol::verify(&mut payload) {
         Ok(()) => Ok(payload),
@@ -58,16 +58,19 @@ pub fn read<T: DeserializeOwned>(payload: Value) -> Result<T, Failure> {
         .map_err(|error| Failure::invalid_request(&format!("cannot be read: {}", without_values(&error.to_string()))))
 }
 
+/// Converts a function's answer to JSON.
 pub fn write(answer: &impl serde::Serialize) -> Result<Value, Failure> {
     serde_json::to_value(answer)
         .map_err(|error| Failure::new(RunResult::Error.name(), &format!("the answer cannot be written: {error}")))
 }
 
+/// Starts the log, and passes each invocation of the Lambda function to `handler`.
 pub async fn serve(handler: impl AsyncFn(Value) -> Result<Value, Failure>) -> Result<(), lambda_runtime::Error> {
     telemetry::init();
     lambda_runtime::run(service_fn(|event: LambdaEvent<Payload>| respond(&handler, event.payload))).await
 }
 
+/// Passes the payload to `handler` if it is JSON. Logs a failure, and converts it for Lambda.
 async fn respond(handler: &impl AsyncFn(Value) -> Result<Value, Failure>, payload: Payload) -> Result<Value, Diagnostic> {
     let answer = match payload.0 {
         Ok(payload) => handler(payload).await,

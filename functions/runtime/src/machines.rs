@@ -54,7 +54,9 @@ pub trait Machines: Send + Sync {
     }
     /// Starts a teardown and returns its ARN. The same name and input start it only once.
     async fn start_teardown(&self, name: &str, request: &Request) -> Result<String>;
+    /// Stops the execution with this ARN.
     async fn stop(&self, execution: &str) -> Result<()>;
+    /// Invokes the lock-keeper with `payload` and the protocol number, and returns its answer. Fails if the lock-keeper does.
     async fn call_lock_keeper(&self, payload: &Value) -> Result<Value>;
 }
 
@@ -135,6 +137,7 @@ fn listed(item: &ExecutionListItem) -> ListedExecution {
     }
 }
 
+/// Returns the error for a failed call of AWS, with the name of the `operation` and AWS's code and message.
 fn failed(operation: &str, error: &(impl ProvideErrorMetadata + std::error::Error)) -> RunError {
     RunResult::Error.because(format!("{operation}: {}", code_and_message(error)))
 }

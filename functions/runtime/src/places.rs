@@ -25,8 +25,8 @@ pub fn is_only_for_others(error: &RunError, place: &Place, guardrails: &Guardrai
 }
 
 impl OpenPlace {
-    /// Refuses a role that the guardrails do not allow. `session` is the name that the other account's CloudTrail shows. `region` is
-    /// the stack's, which is a part of the name of cdkd's old default bucket.
+    /// Finds and opens the state bucket of `place`. Refuses a role that the guardrails do not allow. `session` is the name that
+    /// the other account's CloudTrail shows. `region` is the stack's, which is a part of the name of cdkd's old default bucket.
     pub async fn open(
         place: &Place,
         region: Option<&str>,
@@ -52,7 +52,7 @@ impl OpenPlace {
         Ok(OpenPlace { account, found, bucket, prefix })
     }
 
-    /// Where the stack has a state or a lock. A first deployment has only a lock.
+    /// Returns the regions in which the stack has a state or a lock. A first deployment has only a lock.
     pub async fn regions_of(&self, stack: &str) -> Result<BTreeSet<String>> {
         let (bucket, folder) = (&*self.bucket, format!("{}/{stack}/", self.prefix));
         let (states, keys) = tokio::try_join!(regions_of(bucket, &self.prefix, stack), keys_under(bucket, &folder))?;

@@ -7,7 +7,7 @@ use ebb_model::{Accounts, Result, Target};
 const TAG: &str = "ebb:rights-version";
 const RIGHTS_VERSION: u64 = 1;
 
-/// Says how to update the role. `None` if it has these rights, or later ones.
+/// Returns advice on how to update the target role, or `None` if its tag shows the rights of this version or later ones.
 pub async fn advice(accounts: &dyn Accounts, target: &Target, run_id: &str) -> Result<Option<String>> {
     let tag = accounts.role_tag(target, run_id, TAG).await?;
     if tag.and_then(|version| version.parse().ok()) >= Some(RIGHTS_VERSION) {

@@ -25,7 +25,8 @@ pub async fn new_run(
     with_region(services, requested_run(services, guardrails, request, execution_arn, started_at).await?).await
 }
 
-/// The first half of [`new_run`]. The region is empty if the request has none.
+/// Builds the run with its account and bucket, which is the first half of [`new_run`]. The region is empty if the request has
+/// none.
 pub async fn requested_run(
     services: &Services,
     guardrails: &Guardrails,
@@ -80,6 +81,7 @@ pub async fn with_region(services: &Services, mut run: Run) -> Result<Run> {
     Ok(run)
 }
 
+/// Returns the only region in which the stack has a list of leftovers. Fails if there is none, or several.
 async fn region_of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     match &leftovers::regions(bucket, &run.prefix, &run.stack).await?[..] {
         [] => Err(leftovers::no_list(run)),
@@ -88,6 +90,7 @@ async fn region_of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     }
 }
 
+/// Returns the refusal of a request without a region whose stack has `what` in several, with a choice for each region.
 fn in_several_regions(run: &Run, what: &str, regions: &[String]) -> RunError {
     let names: Vec<String> = regions.iter().map(|region| text::ascii(region)).collect();
     let message = format!("{} has {what} in {}: set `region` to one of them", text::display(&run.stack), names.join(", "));
@@ -102,14 +105,15 @@ pub fn parse_arn(execution: &str) -> Result<ExecutionArn<'_>> {
     ExecutionArn::parse(execution).ok_or_else(|| RunResult::InvalidRequest.because("`execution` is not the ARN of an execution"))
 }
 
-/// An execution that has just started. If DescribeExecution does not know it yet, the state machine tries again.
+/// Describes an execution that has just started, or fails with `ExecutionNotFound`. If DescribeExecution does not know it yet,
+/// the state machine tries again.
 pub async fn started(services: &Services, execution_arn: &str) -> Result<Execution, Failure> {
     let execution = services.executions.describe(execution_arn).await?;
     execution.ok_or_else(|| Failure::new("ExecutionNotFound", "DescribeExecution does not know the execution yet"))
 }
 
-/// The only region in which the stack has a state or a lock. The lock counts, because the keeper also needs the region after the
-/// state is deleted.
+/// Returns the only region in which the stack has a state, a journal or a lock, and fails if there is none or several. The lock
+/// counts, because the keeper also needs the region after the state is deleted.
 async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     let folder = format!("{}/{}/", run.prefix, run.stack);
     let keys = keys_under(bucket, &folder).await?;
@@ -167,7 +171,8 @@ pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Bo
     })
 }
 
-/// The run in the input of a keeper, when Step Functions knows the keeper.
+/// Returns the run in the input of a keeper, or `None` if it has none or Step Functions does not know the keeper after three
+/// tries.
 async fn run_of_keeper(services: &Services, keeper_arn: &str) -> Result<Option<Box<Run>>, Failure> {
     for _ in 0..TRIES {
         if let Some(keeper) = services.executions.describe(keeper_arn).await? {

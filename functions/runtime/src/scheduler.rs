@@ -39,6 +39,7 @@ pub struct Found {
 
 #[async_trait]
 pub trait Scheduler: Send + Sync {
+    /// Returns the schedules that start the installation's teardowns or sweeps, whoever made them.
     async fn find(&self) -> Result<Found>;
 
     /// One schedule that starts a sweep. `None` if it does not exist.
@@ -88,7 +89,7 @@ impl AwsScheduler {
         Ok(false)
     }
 
-    /// `None` if it was removed meanwhile.
+    /// Reads a schedule from Scheduler, or returns `None` if it was removed meanwhile.
     async fn get(&self, Name { group, name }: Name, starts: Starts) -> Result<Option<StoredSchedule>> {
         let schedule = match self.client.get_schedule().group_name(&group).name(&name).send().await {
             Ok(schedule) => schedule,

@@ -62,6 +62,7 @@ impl Sessions {
         Sessions { own, clock, assumed: Mutex::default() }
     }
 
+    /// Returns the configuration with the function's own role and region.
     pub fn own(&self) -> &SdkConfig {
         &self.own
     }
@@ -70,6 +71,7 @@ impl Sessions {
         self.clock.now()
     }
 
+    /// Returns the function's region, or `us-east-1` if it has none.
     pub(crate) fn home_region(&self) -> &str {
         self.own.region().map_or("us-east-1", Region::as_ref)
     }
@@ -95,11 +97,14 @@ impl Sessions {
         self.credentials(target, run_id, false)
     }
 
+    /// Returns credentials of the target role: of a new session for each use if `is_fresh`, and otherwise of the run's session.
     fn credentials(self: &Arc<Self>, target: &Target, run_id: &str, is_fresh: bool) -> SharedCredentialsProvider {
         let (sessions, target, run_id) = (self.clone(), target.clone(), run_id.to_owned());
         SharedCredentialsProvider::new(RoleCredentials { sessions, target, run_id, is_fresh })
     }
 
+    /// Returns the credentials of the run's session in the target role. Starts one if there is none, or if it ends within
+    /// `SPARE`.
     async fn session(&self, target: &Target, run_id: &str) -> Result<SharedCredentialsProvider> {
         let key = (target.role_arn.clone(), target.external_id.clone(), run_id.to_owned());
         let cell = {
@@ -117,6 +122,8 @@ impl Sessions {
         Ok(session.await?.credentials.clone())
     }
 
+    /// Starts a session of the target role, and returns its credentials and its end. If STS denies that, it tries without the
+    /// run's tag.
     async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Millis)> {
         let call = aws_sdk_sts::Client::new(&self.own).assume_role().role_arn(&target.role_arn).role_session_name(run_id);
         let call = call.set_external_id(target.external_id.clone()).duration_seconds(SESSION.as_secs() as i32);
@@ -138,6 +145,7 @@ impl Sessions {
     }
 }
 
+/// Returns the SDK's configuration loader with Ebb's TLS, retries and time-outs.
 fn loader() -> ConfigLoader {
     let http = aws_smithy_http_client::Builder::new()
         .tls_provider(tls::Provider::Rustls(tls::rustls_provider::CryptoMode::Ring))
@@ -153,6 +161,7 @@ fn is_denied(error: &aws_sdk_sts::error::SdkError<AssumeRoleError>) -> bool {
     error.code() == Some("AccessDenied")
 }
 
+/// Converts a failed AssumeRole into `AccessDenied`, with advice on the trust policy, or else into `Error`.
 fn run_error(target: &Target, error: &aws_sdk_sts::error::SdkError<AssumeRoleError>) -> RunError {
     let role = &target.role_arn;
     if is_denied(error) {

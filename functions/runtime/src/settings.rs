@@ -15,6 +15,7 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Reads the settings from the environment variables that `var` looks up. Fails if one is missing, except `EBB_OPERATES`.
     pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
         let text = |name: &str| var(name).ok_or_else(|| RunResult::Error.because(format!("the variable {name} is not set")));
         let endpoint = text("EBB_ENDPOINT")?;

@@ -21,6 +21,7 @@ fn level(asked: Option<&str>) -> LevelFilter {
     asked.and_then(|text| text.trim().parse().ok()).unwrap_or(LevelFilter::INFO)
 }
 
+/// Returns a log that writes JSON to `writer`: Ebb's events up to the level `own`, and at most the warnings and errors of others.
 fn subscriber<W>(own: LevelFilter, writer: W) -> impl tracing::Subscriber + Send + Sync
 where
     W: for<'w> MakeWriter<'w> + Send + Sync + 'static,

@@ -7,7 +7,7 @@ use ebb_store::bucket::s3::code_and_message;
 
 #[async_trait]
 pub trait Topics: Send + Sync {
-    /// `false` also if the topic does not exist.
+    /// Says whether the topic has a confirmed subscription. Returns `false` also if the topic does not exist.
     async fn has_confirmed_subscription(&self, topic_arn: &str) -> Result<bool>;
 }
 

@@ -11,6 +11,7 @@ use ebb_store::keeps::{Ending, UnreadKeep};
 
 use crate::handlers::lock_keeper::KeeperDeps;
 
+/// Checks the request and writes the keep of its stack. `unread` says what happens to an earlier keep that cannot be read.
 pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &KeeperDeps) -> Result<KeepReply> {
     request.check()?;
     let KeepRequest { place, stack, .. } = request;
@@ -18,11 +19,13 @@ pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &Keepe
     keeps::write(&*place.bucket, clock, &place.key(&stack.stack, &stack.region), request.kept(clock.now())?, unread).await
 }
 
+/// Ends the keep of a stack, whoever has written it.
 pub(crate) async fn release(ReleaseRequest { place, stack }: &ReleaseRequest, deps: &KeeperDeps) -> Result<Released> {
     let place = open(place, stack, "release", deps).await?;
     keeps::release(&*place.bucket, &*deps.services.clock, &place.key(&stack.stack, &stack.region), Ending::Any).await
 }
 
+/// Dismisses the leftovers of a stack whose keys are in `entries`.
 pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRequest, deps: &KeeperDeps) -> Result<Dismissed> {
     let place = open(place, stack, "dismiss", deps).await?;
     let key = place.key(&stack.stack, &stack.region);
@@ -31,6 +34,7 @@ pub(crate) async fn dismiss(DismissRequest { place, stack, entries }: &DismissRe
     Ok(answer)
 }
 
+/// Checks the stack's name and region, and opens the state bucket of `place`.
 async fn open(place: &Place, stack: &StackRef, session: &str, deps: &KeeperDeps) -> Result<OpenPlace> {
     place.check_stack(&stack.stack, Some(&stack.region))?;
     OpenPlace::open(place, Some(&stack.region), session, &deps.services, &deps.guardrails).await

@@ -12,6 +12,7 @@ use crate::handlers::lock_keeper::KeeperDeps;
 use crate::keeps;
 use crate::saving::retain;
 
+/// Keeps the stacks or saves the data that the objection names. Fails if the role belongs to another account than the sender.
 /// `place` is that of the request. Repeating the call does no harm.
 pub(crate) async fn object(request: &ObjectionRequest, place: &OpenPlace, deps: &KeeperDeps) -> Result<ObjectionAnswer> {
     if place.account != request.account() {
@@ -29,6 +30,7 @@ pub(crate) async fn object(request: &ObjectionRequest, place: &OpenPlace, deps: 
     Ok(ObjectionAnswer { account: place.account.clone(), ..answer })
 }
 
+/// Keeps each stack of the wish, and reports each outcome. If one name is wrong, it keeps none and answers with the wrong names.
 async fn keep_all(wish: &KeepWish, request: &ObjectionRequest, place: &OpenPlace, deps: &KeeperDeps) -> Result<ObjectionAnswer> {
     let mut all = ObjectionAnswer::default();
     let mut found = Vec::new();
@@ -60,7 +62,8 @@ async fn keep_all(wish: &KeepWish, request: &ObjectionRequest, place: &OpenPlace
     Ok(all)
 }
 
-/// A keep also protects the leftovers of a stack, but a deployed stack comes first.
+/// Returns the stack with its only region, among its states and locks or else its leftovers. Fails for none or several. A keep
+/// also protects the leftovers of a stack, but a deployed stack comes first.
 async fn find(stack: &str, region: Option<&str>, place: &OpenPlace) -> Result<StackRef> {
     let mut regions = Vec::from_iter(place.regions_of(stack).await?);
     regions.retain(|found| region.is_none_or(|region| region == found));

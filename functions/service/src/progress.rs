@@ -50,6 +50,7 @@ impl Teardown {
         self.is_listed && self.run.key().stack_ref() == *stack
     }
 
+    /// Returns the execution and its progress, as the list of stacks shows them.
     pub(crate) fn deleting(&self) -> Deleting {
         Deleting { execution: self.run.execution.clone(), progress: self.progress.as_ref().map(|progress| progress.how_far) }
     }
@@ -80,7 +81,7 @@ pub(crate) async fn run_of(execution: &str, started_at: Millis, deps: &OverviewD
     Ok(Some(run))
 }
 
-/// What the run waits for, other than AWS.
+/// Returns what the run waits for other than AWS: the end of a pause or, with `lockWait`, a lock that it does not hold.
 pub async fn wait(run: &Run, deps: &OverviewDeps) -> Result<Option<Wait>> {
     if deps.guardrails.paused {
         return Ok(Some(Wait::Pause));
@@ -103,6 +104,7 @@ pub async fn wait(run: &Run, deps: &OverviewDeps) -> Result<Option<Wait>> {
     Ok(None)
 }
 
+/// Reads how far the run is, or returns `None` if it is not in the site's bucket or has no record yet.
 async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result<Option<TeardownProgress>> {
     let Some(bucket) = site.map(|site| &*site.bucket).filter(|bucket| bucket.name() == run.bucket) else { return Ok(None) };
     let Some(recorded) = record::read(bucket, run).await? else { return Ok(None) };
@@ -131,7 +133,8 @@ async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result
     Ok(Some(TeardownProgress { how_far, active, waiting }))
 }
 
-/// Nine of ten deletes of such a resource take less time. A few seconds more or less are nothing to tell a person about.
+/// Returns the time within which nine of ten deletes of such a resource end, but at least 30 seconds. A few seconds more or less
+/// are nothing to tell a person about.
 fn usual(node: &ebb_engine::Node) -> Millis {
     let seconds = ebb_catalog::find(&node.row.resource_type).times_of(&node.row.properties).p90;
     Millis::from(seconds.max(30)) * 1000

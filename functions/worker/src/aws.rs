@@ -31,6 +31,7 @@ impl AwsProviders {
         AwsProviders { sessions, clients: Mutex::default(), extra_delete_policy, delete_roles }
     }
 
+    /// Returns the AWS configuration for `region`, with the run's target role or else the function's own.
     fn config(&self, run: &Run, region: &str) -> SdkConfig {
         let builder = self.sessions.own().to_builder().region(Region::new(region.to_owned()));
         match &run.target {
@@ -39,6 +40,7 @@ impl AwsProviders {
         }
     }
 
+    /// Returns the clients for the run's role in `region`, and creates them on first use.
     fn clients(&self, run: &Run, region: &str) -> Arc<Clients> {
         let role = run.target.as_ref().map(|target| (target.role_arn.clone(), target.external_id.clone()));
         let key = (role, run.run_id.clone(), region.to_owned());

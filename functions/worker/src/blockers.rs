@@ -14,7 +14,8 @@ use crate::outcome::redacted;
 /// Their deletes give up on a blocker that stays in use, so their checks cannot know what is left.
 const GIVE_UP: [&str; 2] = ["AWS::EKS::Cluster", CDK_EKS_CLUSTER];
 
-/// What is left when a delete has ended, if the check may have found something else.
+/// Reads the blockers that are left when a delete has ended, if the check may have found something else: after a failure, and
+/// after the delete of an EKS cluster. Returns `None` otherwise, and without an answer.
 pub(crate) async fn after(
     outcome: &TaskOutcome,
     provider: &dyn Provider,
@@ -30,7 +31,8 @@ pub(crate) async fn after(
     }
 }
 
-/// `None` without an answer: then the record still has what the check has found.
+/// Reads the blockers of a resource that stays. Returns `None` if its type has none, if time is up, or without an answer: then
+/// the record still has what the check has found.
 pub(crate) async fn staying(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Option<Findings> {
     if !ebb_catalog::find(&resource.resource_type).has_blockers || !ctx.has_time() {
         return None;
@@ -38,6 +40,7 @@ pub(crate) async fn staying(provider: &dyn Provider, resource: &Resource, ctx: &
     read(provider, resource, ctx).await
 }
 
+/// Runs the provider's check behind a read-only fence and returns its blockers without secrets, or `None` if it has no answer.
 async fn read(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Option<Findings> {
     let ctx = Context { fence: &ReadOnly, ..*ctx };
     let checked = with_fence(Arc::new(ReadOnly), provider.check(resource, &ctx)).await.ok()?;

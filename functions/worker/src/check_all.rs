@@ -13,7 +13,8 @@ use crate::{Deps, handle};
 /// No check begins later than this, so that the last one ends within the function's minute.
 const LAST_START: Millis = 20_000;
 
-/// After an error, a segment runs each check in a call of its own.
+/// Runs the checks of a wave with shared reads, and fails if a task is no check or would begin after `LAST_START`. After an
+/// error, a segment runs each check in a call of its own.
 pub(crate) async fn check_all(CheckAllRequest { run, tasks }: CheckAllRequest, deps: &Deps) -> Result<Vec<TaskResult>, Failure> {
     if !tasks.iter().all(Task::is_preflight) {
         return Err(Failure::new(RunResult::InvalidRequest.name(), "only checks can be made in one call"));

@@ -21,12 +21,14 @@ pub(crate) struct Answer {
     pub(crate) owned: Option<Box<Owned>>,
 }
 
-/// Where the organization forbids CloudFormation, no stack of it exists. That holds only until CloudFormation has given an answer.
+/// Says whether a service control policy has denied the call. Where the organization forbids CloudFormation, no stack of it
+/// exists. That holds only until CloudFormation has given an answer.
 fn is_forbidden(error: &DeleteError) -> bool {
     error.kind == ErrorKind::Denied && denial::is_by_service_control_policy(&error.message)
 }
 
-/// Without an answer, the delete does not begin unless the request confirms the resource.
+/// Returns the answer for a question to CloudFormation that has failed. The delete does not begin, unless the error is final and
+/// the request confirms the resource, or the error is one that stops no check.
 fn unanswered(Subject { resource, ctx, .. }: Subject<'_>, mut error: DeleteError) -> Answer {
     if error.is_final() && ctx.run.confirms(resource) {
         return Answer::default();
@@ -84,7 +86,8 @@ pub(crate) async fn ask_about_stack(subject: Subject<'_>, question: &StackQuesti
     Answer::default()
 }
 
-/// The fence must be closed.
+/// Asks whether CloudFormation owns the resource, or the stores that its handler may empty, and returns the first stop. The fence
+/// must be closed.
 pub(crate) async fn ask(subject: Subject<'_>, row: &Row, may_empty: &[EmptiedStore]) -> Answer {
     let mut stores = may_empty.to_vec();
     if let Some(store) = emptied_by_helper(row) {

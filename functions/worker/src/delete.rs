@@ -25,6 +25,7 @@ use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row, taken_ove
 /// `Err` has the result of a task that ends with this step.
 type Attempt<T> = Result<T, Box<TaskResult>>;
 
+/// Runs one task and returns its result. That of a preflight check is always `Checked`, even if the check could not be made.
 pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
     let job = Job { run: &request.run, task: &request.task, key, logical_id, deps, started };
     let result = job.steps().await.unwrap_or_else(|result| *result);
@@ -65,6 +66,8 @@ pub(crate) struct Subject<'a> {
 }
 
 impl Job<'_> {
+    /// Reads the lock and the resource, makes the checks, and then deletes the resource if the task asks for that and nothing
+    /// stops it.
     async fn steps(&self) -> Attempt<TaskResult> {
         let Job { run, task, key, deps, started, .. } = *self;
         let bucket = deps.services.accounts.bucket(run).await.map_err(|error| self.unavailable(&error))?;
@@ -126,7 +129,8 @@ impl Job<'_> {
         Err(Box::new(Box::pin(holders.add_other_copies(*result, task, &key.stack, row)).await))
     }
 
-    /// `ended` is the result of the other checks, if they end the task. One that is repeated anyway leaves CloudFormation alone.
+    /// Asks CloudFormation who owns the data, if the task has such a question. `ended` is the result of the other checks, if they
+    /// end the task. One that is repeated anyway leaves CloudFormation alone.
     async fn ask_for_owner(&self, subject: Subject<'_>, row: &Row, ended: Option<&TaskResult>) -> cloudformation::Answer {
         let outcome = ended.map(|ended| &ended.outcome);
         let matters = matches!(outcome, None | Some(TaskOutcome::Checked(Preflight::Clear | Preflight::Refuses { .. })));
@@ -140,8 +144,9 @@ impl Job<'_> {
         with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row, &self.task.may_empty))).await
     }
 
-    /// A saving counts until the delete begins. A failure also stops the deletes of all that the data needs, such as its key, and the
-    /// next teardown retains both.
+    /// Fails the task before its first call if someone has saved the resource's data since the run began. A saving counts until
+    /// the delete begins. A failure also stops the deletes of all that the data needs, such as its key, and the next teardown
+    /// retains both.
     async fn check_saving(&self, row: &Row, bucket: &dyn Bucket) -> Attempt<()> {
         if self.is_read_only() || !self.task.callback_context.is_empty() {
             return Ok(());
@@ -154,15 +159,18 @@ impl Job<'_> {
         Err(Box::new(TaskResult { outcome: TaskOutcome::Failed, ..self.blank() }.because(Code::RetainedByRequest, why)))
     }
 
+    /// Says whether the task only checks, and so may change nothing in AWS.
     fn is_read_only(&self) -> bool {
         matches!(self.task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained(_))
     }
 
+    /// Says whether the task includes the preflight check, alone or before its delete.
     fn is_with_check(&self) -> bool {
         matches!(self.task.mode, TaskMode::Check | TaskMode::CheckAndDelete)
     }
 
-    /// A task that changes something may do so only while the run has the lock of the resource's own stack.
+    /// Returns the fence of the run's lock, or a read-only one for a task that only checks. A task that changes something may do
+    /// so only while the run has the lock of the resource's own stack.
     fn fence(&self, bucket: &Arc<dyn Bucket>) -> Arc<dyn Fence> {
         if self.is_read_only() {
             return Arc::new(ReadOnly);
@@ -170,7 +178,8 @@ impl Job<'_> {
         Arc::new(LockFence::new(bucket.clone(), self.deps.services.clock.clone(), self.key.clone(), self.run.clone()))
     }
 
-    /// Reads both at the same time, because most tasks are only these two short reads and one call.
+    /// Returns the task's row. A task that may change something ends here, to be repeated, if its fence is closed. Reads both at
+    /// the same time, because most tasks are only these two short reads and one call.
     async fn read_lock_and_row(&self, bucket: &dyn Bucket, fence: &dyn Fence) -> Attempt<Row> {
         let blank = self.blank();
         // After a stop, Ebb still has to find out which deletes have ended, whatever the parameter says by now.
@@ -196,6 +205,7 @@ impl Job<'_> {
         Ok(resource)
     }
 
+    /// Returns the provider's context for this task, with a read-only fence.
     fn context<'a>(&'a self, inventory: &'a StoredInventory<'_>, own_contents: Option<usize>) -> Context<'a> {
         let task = self.task;
         Context {
@@ -217,7 +227,8 @@ impl Job<'_> {
         }
     }
 
-    /// Runs in the check, and again right before the delete: no lock prevents others from adopting a leftover in between.
+    /// Ends the task if its leftover is gone, protected or someone else's by now, or if AWS cannot tell. Runs in the check, and
+    /// again right before the delete: no lock prevents others from adopting a leftover in between.
     async fn check_leftover(&self, subject: Subject<'_>, row: &Row, bucket: &dyn Bucket) -> Attempt<()> {
         let has_begun = !self.task.is_preflight() && !self.task.callback_context.is_empty();
         if row.origin() != Some(Origin::Leftover) || self.task.mode == TaskMode::CheckExists || has_begun {
@@ -233,7 +244,8 @@ impl Job<'_> {
         }
     }
 
-    /// Ebb neither empties nor deletes data that has the protect tag in AWS.
+    /// Ends the task if the protect tag, or a doubt about it, stops the delete. Ebb neither empties nor deletes data that has the
+    /// protect tag in AWS.
     async fn check_protect_tag(&self, subject: Subject<'_>) -> Attempt<()> {
         if self.task.mode == TaskMode::CheckExists {
             return Ok(());
@@ -247,6 +259,7 @@ impl Job<'_> {
         }
     }
 
+    /// Ends a preflight check if the bucket or one of its objects is older than the stack, or if AWS cannot tell.
     async fn check_age_of_objects(&self, subject: Subject<'_>) -> Attempt<()> {
         if self.task.mode != TaskMode::Check {
             return Ok(());
@@ -275,10 +288,12 @@ impl Job<'_> {
         if is_clear && !self.task.is_preflight() { Ok(()) } else { Err(Box::new(result)) }
     }
 
+    /// Returns a result for this task that says only that it is in progress.
     fn blank(&self) -> TaskResult {
         TaskResult::new(&self.task.id, self.task.step, TaskOutcome::InProgress)
     }
 
+    /// Returns the result for something that could not be read, after which the task is tried again.
     fn unavailable(&self, run_error: &RunError) -> Box<TaskResult> {
         Box::new(unavailable(self.blank(), run_error))
     }

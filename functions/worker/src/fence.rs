@@ -20,11 +20,12 @@ pub(crate) struct LockFence {
 }
 
 impl LockFence {
-    /// The fence is closed until the first check.
+    /// Returns the fence for the run's lock on the stack `key`. The fence is closed until the first check.
     pub(crate) fn new(bucket: Arc<dyn Bucket>, clock: Arc<dyn Clock>, key: StackKey, run: Run) -> Self {
         LockFence { bucket, clock, key, run, last: Mutex::default() }
     }
 
+    /// Returns the last reading of the lock with its time, or `None` before the first.
     fn last(&self) -> Option<(Millis, FenceView)> {
         self.last.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

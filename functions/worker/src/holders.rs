@@ -54,7 +54,8 @@ impl Holders<'_> {
         }
     }
 
-    /// `None` if the bucket or AWS does not tell.
+    /// Returns the choices in the mark at `path` that are older than the resource of `row`, or `None` if the mark has no choice,
+    /// or the bucket or AWS does not tell.
     async fn older_choices(&self, path: &str, row: &Row) -> Option<Vec<Holder>> {
         let region = &self.ctx.run.region;
         let object = self.bucket.get(path).await.ok()??;
@@ -67,6 +68,7 @@ impl Holders<'_> {
         Some(holders)
     }
 
+    /// Says whether what the entry names is gone or replaced, and has left no copies. Returns `None` if Ebb cannot tell.
     async fn is_gone(&self, holder: &Holder) -> Option<bool> {
         if holder.is_for_other_copies() {
             return Some(self.other_copies(holder).await.ok()?.is_none());
@@ -97,6 +99,7 @@ impl Holders<'_> {
         Some(true)
     }
 
+    /// Returns what to ask AWS about the entry, or `None` if its run is still active, or Ebb cannot read enough to ask.
     async fn question(&self, holder: &Holder) -> Option<Question> {
         let (bucket, mut list, mut lives) = (&**self.bucket, List::default(), Lives::default());
         // No run can change the answer for data that leaves no snapshot.
@@ -130,6 +133,8 @@ impl Holders<'_> {
         }
     }
 
+    /// Returns the provider for `region` and the resource of `row`, or `None` if a guardrail forbids that other region, or either
+    /// cannot be made.
     pub(crate) async fn provider_of(&self, holder: &Holder, region: &str, row: &Row) -> Option<(Arc<dyn Provider>, Resource)> {
         let run = self.ctx.run;
         if region != run.region {

@@ -48,11 +48,13 @@ impl<'a> StoredInventory<'a> {
         }
     }
 
+    /// Returns what the run record says about the run's resources. Only the first successful call reads it.
     async fn read_run(&self) -> Result<&RunResources, DeleteError> {
         self.run_resources.get_or_try_init(|| self.read_record()).await.map_err(unavailable)
     }
 
-    /// The record, and not the states: it still has what is deleted.
+    /// Reads what becomes of each resource of the run, and adds what other stacks delete. It reads the record, and not the
+    /// states: the record still has what is deleted.
     async fn read_record(&self) -> Result<RunResources> {
         let found = record::read(&*self.bucket, self.run).await?;
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
@@ -77,6 +79,8 @@ impl<'a> StoredInventory<'a> {
         Ok(RunResources { recorded: all, left_behind, blocked, stacks: record.stacks.into_keys().collect() })
     }
 
+    /// Returns the rows in the states of these stacks, and those that the stacks of `goesWith` and the plans in `afterPlans`
+    /// delete.
     async fn read_rows(&self, stacks: &[String]) -> Result<Vec<Row>> {
         let keys: Vec<StackKey> = stacks.iter().map(|stack| self.run.key().sibling(stack)).collect();
         let reads: Vec<_> = keys.iter().map(|key| state_file::read_only(&*self.bucket, key)).collect();
@@ -113,6 +117,7 @@ impl<'a> StoredInventory<'a> {
         self.going.get_or_try_init(read).await
     }
 
+    /// Returns the rows that this plan would delete.
     async fn deleted_by(&self, plan: &RunRecord) -> Result<Vec<Row>> {
         let files = earlier_plans::states(&*self.bucket, plan).await?.unwrap_or_default();
         let nodes = Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc)));
@@ -134,6 +139,7 @@ impl<'a> StoredInventory<'a> {
         Ok((!rows.iter().any(may_fill)).then(|| own + count_within(container, rows.iter())))
     }
 
+    /// Reads the states under all prefixes, except those of the run's stack and its nested stacks.
     async fn read_others(&self) -> Result<Vec<(String, IndexedState)>> {
         let (run, index) = (self.run, StateIndex::read_only());
         let is_own = |other: &StackRef| other.region == run.region && ebb_model::root_of(&other.stack) == run.stack;
@@ -142,7 +148,8 @@ impl<'a> StoredInventory<'a> {
         Ok(prefixes.states(is_own).await?.states)
     }
 
-    /// The planner has searched the states that cannot be parsed for the resource that the blocker holds, and keeps that.
+    /// Returns the name of another stack that records this resource, or `None`. It skips the states without a summary. The
+    /// planner has searched the states that cannot be parsed for the resource that the blocker holds, and keeps that.
     async fn find_other(&self, identity: &Identity) -> Result<Option<String>> {
         for (prefix, IndexedState { listed, content }) in self.others.get_or_try_init(|| self.read_others()).await? {
             let Content::Summary(entry) = content else { continue };
@@ -161,10 +168,12 @@ impl<'a> StoredInventory<'a> {
     }
 }
 
+/// Returns the row's type and physical ID with this `course`, or `None` if it has no physical ID.
 fn recorded_row(row: &Row, course: Course) -> Option<Recorded> {
     Some(Recorded { resource_type: row.resource_type.clone(), physical_id: row.physical_id.clone()?, course })
 }
 
+/// Converts an error of the bucket into one after which the provider's call is repeated in ten seconds.
 fn unavailable(error: RunError) -> DeleteError {
     let kind = ErrorKind::Retry { after: std::time::Duration::from_secs(10), give_up: None };
     DeleteError { kind, ..DeleteError::fatal(Code::Unavailable, error.to_string()) }

@@ -17,7 +17,7 @@ use ebb_store::{leftovers, record};
 use crate::delete::Subject;
 use crate::fence::ReadOnly;
 
-/// Completes the `result` of a check that has found nothing against the delete.
+/// Asks what the key encrypts, and adds that to the `result` of a check that has found nothing against the delete.
 pub(crate) async fn add(
     result: TaskResult,
     Subject { provider, resource, ctx }: Subject<'_>,
@@ -53,6 +53,8 @@ pub(crate) async fn add(
     Ok(TaskResult { key_use: Some(Box::new(key_use)), list_error, ..result })
 }
 
+/// Decides whether the `data` that the key encrypts makes it stay, by the run record and, where AWS withholds an answer, the list
+/// of leftovers.
 async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) -> Result<KeyUse> {
     let found = record::read(bucket, ctx.run).await?;
     let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
@@ -71,8 +73,8 @@ async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) ->
     Ok(judge(data, &Knowledge { record: &record, assumed: &assumed, list: &list }))
 }
 
-/// By the stacks of `goesWith` and the plans in `afterPlans`, unless its plan leaves a copy.
-/// The inventory lacks the leftovers of such a plan.
+/// Returns what is deleted by the stacks of `goesWith` and the plans in `afterPlans`, unless its plan leaves a copy. The
+/// inventory lacks the leftovers of such a plan.
 async fn deleted_by_others(ctx: &Context<'_>, bucket: &dyn Bucket) -> Result<Vec<Recorded>> {
     let mut deleted = Vec::new();
     if !ctx.run.goes_with.is_empty() {

@@ -29,7 +29,7 @@ struct Leftover {
     lives: Lives,
 }
 
-/// `None` if the list has no entry with this name in a run.
+/// Reads the leftover that has this name in a run, with its saved row, or returns `None` if the list has no such entry.
 async fn find(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<Option<Leftover>, RunError> {
     let (key, mut lives) = (run.key(), Lives::default());
     let list: List = leftovers::read(bucket, &key).await?;
@@ -39,7 +39,8 @@ async fn find(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<Option<Lefto
     Ok(Some(Leftover { entry: lives.checked(entry), row: entry.row_in(&lives), whole, lives }))
 }
 
-/// The list is read again, because someone may have dismissed the entry, and because the worker can be invoked without the planner.
+/// Returns the row of the task's leftover, or the task's result if the entry is missing or must stay. The list is read again,
+/// because someone may have dismissed the entry, and because the worker can be invoked without the planner.
 pub(crate) async fn read(
     blank: &TaskResult,
     bucket: &dyn Bucket,
@@ -103,7 +104,7 @@ impl From<Preflight> for Stop {
 }
 
 impl Check<'_> {
-    /// `None` if it is still left over.
+    /// Asks AWS why the leftover must not or need not be deleted, and returns `None` if it is still left over.
     pub(crate) async fn judge(self, resource: &Resource) -> Option<Stop> {
         let run = self.ctx.run;
         if let Err(refusal) = self.guardrails.check_options(&run.stack, &run.options) {
@@ -133,7 +134,8 @@ impl Check<'_> {
         }
     }
 
-    /// Every delete of an orphan needs `confirmResources`. So here that does not say that a newer resource with its name is meant.
+    /// Stops the delete if the resource with the leftover's name is newer than its record, is gone, or cannot be read. Every
+    /// delete of an orphan needs `confirmResources`. So here that does not say that a newer resource with its name is meant.
     async fn namesake(self, resource: &Resource) -> Option<Preflight> {
         let left_state_at = resource.remnant.as_ref()?.recorded_at?;
         match self.provider.current(resource, self.ctx).await {
@@ -146,7 +148,8 @@ impl Check<'_> {
         }
     }
 
-    /// A part stays with a whole that someone else has. It needs a proof of its own only if its whole has none.
+    /// Returns why a part of another leftover must not or need not be deleted, or `None` if it may be. A part stays with a whole
+    /// that someone else has. It needs a proof of its own only if its whole has none.
     async fn judge_part(self, part: &Resource, whole: &Resource, left_at: Millis) -> Option<Preflight> {
         let has_proof = match self.standing(whole, left_at).await.map(|stop| stop.preflight) {
             None => self.prove(whole).await.is_ok(),
@@ -166,6 +169,7 @@ impl Check<'_> {
         })
     }
 
+    /// Fails unless AWS shows that the resource is still the recorded one, or the request confirms it.
     async fn prove(self, resource: &Resource) -> Result<(), DeleteError> {
         if self.ctx.run.confirms(resource) {
             return Ok(());
@@ -174,7 +178,8 @@ impl Check<'_> {
         current.check(resource, self.ctx).and_then(|()| current.prove(resource))
     }
 
-    /// Whether it is gone, or someone else has had it since it was left.
+    /// Returns a stop if the resource is gone, someone else has had it since it was left, it has the protect tag or unlisted
+    /// copies, or AWS does not answer. Returns `None` otherwise.
     async fn standing(self, resource: &Resource, left_at: Millis) -> Option<Stop> {
         // If AWS does not say, the next questions do.
         if self.provider.exists(resource, self.ctx).await == Ok(false) {
@@ -205,22 +210,26 @@ impl Check<'_> {
     }
 }
 
-/// For a leftover that stays anyway. If CloudFormation lets it go later, its entry must not count as old. No stack can have a copy.
+/// Says whether CloudFormation is known to have a leftover that stays anyway. If CloudFormation lets it go later, its entry must
+/// not count as old. No stack can have a copy.
 pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
     ctx.run.is_of_leftovers()
         && !ebb_catalog::copies::is_copy(&resource.resource_type)
         && with_fence(Arc::new(ReadOnly), provider.standing(resource, ctx)).await.is_ok_and(|found| found.is_in_cloudformation)
 }
 
+/// Returns the outcome of a check whose leftover does not exist any more.
 fn gone() -> Preflight {
     stays(WhyEntryStays::new(Code::RecordGone, "it does not exist any more"))
 }
 
+/// Converts the reason why an entry stays into the refusal of a check.
 fn stays(WhyEntryStays { code, why }: WhyEntryStays) -> Preflight {
     Preflight::Refuses { reason: code, message: why }
 }
 
-/// Only an error that can pass is worth the two minutes for which a check is repeated.
+/// Converts an error of AWS into the outcome of a check: a refusal if it is final, and otherwise `Unknown`. Only an error that
+/// can pass is worth the two minutes for which a check is repeated.
 fn unasked(error: DeleteError) -> Preflight {
     let why = format!("Ebb could not ask AWS who else has it: {error}");
     match error.kind {

@@ -64,6 +64,7 @@ pub struct Deps {
     pub guardrails: Guardrails,
 }
 
+/// Carries out one request to the worker: a task, all checks of a wave, or a warm-up that does nothing.
 pub async fn answer(request: WorkerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         WorkerRequest::Delete(request) if request.task.is_preflight() => {

@@ -14,7 +14,8 @@ pub(crate) fn after(blank: TaskResult, ms: Millis) -> TaskResult {
     TaskResult { outcome: TaskOutcome::InProgress, callback_delay_ms: Some(ms), ..blank }
 }
 
-/// The resource's state could not be read, so its status is unknown.
+/// Returns the result of a task whose state or other input could not be read, so its status is unknown. It is tried again in ten
+/// seconds.
 pub(crate) fn unavailable(blank: TaskResult, error: &RunError) -> TaskResult {
     after(blank, 10_000).because(Code::Unavailable, &error.to_string())
 }
@@ -55,7 +56,7 @@ pub(crate) fn delete_result(
     }
 }
 
-/// `None` if there are none.
+/// Returns the blockers without the resource's secrets in their names, or `None` if there are none.
 pub(crate) fn redacted(mut blockers: Findings, resource: &Resource) -> Option<Findings> {
     for found in &mut blockers.listed {
         found.name = redact(&found.name, resource);
@@ -63,6 +64,7 @@ pub(crate) fn redacted(mut blockers: Findings, resource: &Resource) -> Option<Fi
     Some(blockers).filter(|blockers| !blockers.is_empty())
 }
 
+/// Returns `blank` with the outcome of a check, and without the resource's secrets in its message.
 pub(crate) fn preflight_result(blank: TaskResult, resource: &Resource, preflight: Preflight) -> TaskResult {
     let preflight = match preflight {
         Preflight::Clear => Preflight::Clear,

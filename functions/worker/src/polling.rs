@@ -32,7 +32,8 @@ pub(crate) struct Polling<'a> {
 }
 
 impl Polling<'_> {
-    /// `blank` is the task's result without an outcome.
+    /// Calls the provider's delete until it ends or the worker has to return, and returns the task's result. `blank` is the
+    /// task's result without an outcome.
     pub(crate) async fn delete(&self, blank: TaskResult) -> TaskResult {
         let Subject { provider, resource, ctx } = self.subject;
         let soft_deadline = self.started + SOFT_BUDGET.max(self.max_wait());
@@ -64,6 +65,7 @@ impl Polling<'_> {
         }
     }
 
+    /// Returns how long the planner lets the task wait for a delete in progress, at most `LONGEST_WAIT`.
     fn max_wait(&self) -> Millis {
         self.task.max_wait_ms.min(LONGEST_WAIT)
     }

@@ -27,6 +27,8 @@ struct Emptied<'a> {
 }
 
 impl<'a> Emptied<'a> {
+    /// Returns the container that the delete of `resource` may empty: its helper's target, or the resource itself. Returns `None`
+    /// if there is none, or if the target has no address.
     fn by(resource: &'a Resource, ctx: &Context<'_>) -> Option<Self> {
         let Some(target) = ebb_catalog::helpers::emptied_target(&resource.resource_type, &resource.properties) else {
             let kind = containers::for_resource(&resource.resource_type, &resource.physical_id, ctx.run.options.delete_data)?;
@@ -56,7 +58,7 @@ impl<'a> Emptied<'a> {
         }
     }
 
-    /// For people.
+    /// Returns what a message calls the container.
     fn name(&self) -> &'static str {
         if self.kind.is_some() { "it" } else { "what it would empty" }
     }
@@ -81,17 +83,20 @@ pub(crate) async fn check(
     }
 }
 
+/// Says whether a resource of this type is a store that can hold data.
 fn is_data(resource_type: &str) -> bool {
     ebb_catalog::can_hold_data(resource_type) && ebb_catalog::parts::is_store(resource_type)
 }
 
+/// Returns the refusal if one of the `tags` is a protect tag. `name` is what its message calls the resource.
 fn refusal(name: &str, tags: &Tags, guardrails: &Guardrails) -> Option<Preflight> {
     let tag = guardrails.protect_tags.in_aws(tags)?;
     let message = format!("{name} has the tag {tag} in AWS, which protects it: remove the tag there");
     Some(Preflight::Refuses { reason: Code::Guarded, message })
 }
 
-/// A missing answer is a doubt. Without an ARN, or where the organization forbids the tagging API, only IAM can look at the tags.
+/// Reads the tags of data that the delete does not empty, and returns why it must stop, or `None`. A missing answer is a doubt.
+/// Without an ARN, or where the organization forbids the tagging API, only IAM can look at the tags.
 async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>, guardrails: &Guardrails) -> Option<Preflight> {
     match provider.tags(data, ctx).await {
         Ok(tags) => refusal("it", &tags, guardrails),
@@ -108,6 +113,8 @@ async fn check_data(provider: &dyn Provider, data: &Resource, ctx: &Context<'_>,
     }
 }
 
+/// Reads the tags of the container that the delete may empty, and returns why it must stop, or `None`. Tags that Ebb may not read
+/// refuse the delete only if it would lose contents.
 async fn check_emptied(
     emptied: Emptied<'_>,
     provider: &dyn Provider,
@@ -141,7 +148,8 @@ async fn check_emptied(
     emptied.would_lose_contents(provider, ctx).await.then_some(Preflight::Refuses { reason: Code::NotChecked, message })
 }
 
-/// The delete cannot address the container either, and reports that.
+/// Says whether the error means that Ebb cannot address the resource. The delete cannot address the container either, and reports
+/// that.
 fn gets_no_call(error: &DeleteError) -> bool {
     matches!(error.reason.code(), Some(Code::MalformedPhysicalId | Code::MaskedAddress | Code::WrongAccount | Code::WrongRegion))
 }

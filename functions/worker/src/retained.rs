@@ -22,7 +22,8 @@ pub(crate) struct Retained<'a> {
     pub(crate) row: &'a Row,
 }
 
-/// The result has `already` only if AWS says that the resource does not exist.
+/// Asks AWS whether a retained resource still exists, and which entries of its marks have ended. The result has `already` only if
+/// AWS says that the resource does not exist.
 pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps: &Deps, soft_deadline: Millis) -> TaskResult {
     let Retained { run, task, check, key, row } = retained;
     let blank = TaskResult::new(&task.id, task.step, TaskOutcome::InProgress);
@@ -75,12 +76,14 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
     }
 }
 
+/// Returns when AWS created the resource of a probe, or `None` if the check asks for no date or AWS gives none.
 async fn date(provider: &dyn Provider, resource: &Resource, check: &RetainedCheck, ctx: &Context<'_>) -> Option<Millis> {
     let resource = check.probe.as_ref()?.to_date(resource)?;
     provider.current(&resource, ctx).await.ok()?.created_at
 }
 
-/// A candidate may have left its state long ago, so a resource with its name can be another one.
+/// Says whether the resource exists. A newer one with a candidate's name counts only if it has the candidate's key. A candidate
+/// may have left its state long ago, so a resource with its name can be another one.
 async fn exists(
     provider: &dyn Provider,
     resource: &Resource,

@@ -9,7 +9,8 @@ use crate::delete::Subject;
 /// S3 dates an object in whole seconds, and cdkd writes its events every two.
 const MARGIN: Millis = 5_000;
 
-/// The stack has written no object before `own_since`. The fence must be closed.
+/// Refuses a bucket that is older than its stack, or has an older object, unless the request confirms it or `own_since` is 0. The
+/// stack has written no object before `own_since`. The fence must be closed.
 pub(crate) async fn check(Subject { provider, resource, ctx }: Subject<'_>, own_since: Millis) -> Preflight {
     if own_since == 0 || ctx.run.confirms(resource) {
         return Preflight::Clear;

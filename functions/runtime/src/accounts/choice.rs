@@ -14,8 +14,8 @@ pub(super) enum Probe {
 }
 
 impl Probe {
-    /// `None` for an answer that says nothing about the bucket. S3 answers 400 in us-east-1 for a bucket of a region that the
-    /// account had to enable, and names that region.
+    /// Translates the HTTP status of HeadBucket, or returns `None` if it says nothing about the bucket. S3 answers 400 in
+    /// us-east-1 for a bucket of a region that the account had to enable, and names that region.
     pub(super) fn from_status(status: u16, names_region: bool) -> Option<Probe> {
         match status {
             200 | 301 => Some(Probe::Exists),
@@ -49,7 +49,8 @@ impl Candidates {
         Candidates { current: format!("cdkd-state-{account}"), legacy: format!("cdkd-state-{account}-{region}") }
     }
 
-    /// The bucket's name with warnings, or why there is none.
+    /// Chooses between the two default buckets by what was `found` for the current and the legacy one. Returns the name with
+    /// warnings, or why there is none.
     pub(super) fn choose(&self, found: (Probe, Probe), only_legacy_is_used: bool, account: &str) -> Result<(&str, Vec<String>)> {
         use Probe::{Absent, Denied, Exists};
         let Candidates { current, legacy } = self;
@@ -74,7 +75,7 @@ impl Candidates {
     }
 }
 
-/// The bucket exists, but it belongs to another account or access is denied.
+/// Returns the error for a bucket that exists, but belongs to another account or denies access.
 pub(super) fn denied(bucket: &str, account: &str) -> RunError {
     let why = format!(
         "access to bucket {bucket} is denied: it does not belong to account {account}, or s3:GetBucketLocation and s3:ListBucket are not granted. {OTHER_BUCKET}"
@@ -82,6 +83,7 @@ pub(super) fn denied(bucket: &str, account: &str) -> RunError {
     RunResult::AccessDenied.because(why)
 }
 
+/// Returns the error for a bucket that does not exist.
 pub(super) fn missing(bucket: &str) -> RunError {
     RunResult::BucketNotFound.because(format!("bucket {bucket} does not exist: check its name, or run `cdkd bootstrap`"))
 }

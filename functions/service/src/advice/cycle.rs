@@ -20,7 +20,8 @@ use crate::survey::tree;
 /// How many stacks Ebb follows at most. Each costs a reading of its states.
 const MOST_STACKS: usize = 25;
 
-/// The refusal with the advice for a cycle, if there is one. It stays as it is if one of the stacks cannot be torn down or read.
+/// Returns the refusal with the advice for a cycle, if the run's stack is in one and the request has no `goesWith`. It stays as
+/// it is if one of the stacks cannot be torn down or read.
 pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let is_here = |used_by: &ebb_model::cause::refusal::UsedBy| used_by.stacks.iter().all(|user| user.prefix.is_none());
     if !refusal.used_by.as_deref().is_some_and(is_here) || !at.run.goes_with.is_empty() {
@@ -62,6 +63,7 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     Ok(found)
 }
 
+/// Returns the stack with those of the `states` that need it. A mere grant does not count.
 async fn users_of(at: Neighbourhood<'_>, stack: StackRef, states: &AllStates) -> Result<NamedStack> {
     let mut run = at.run.location().dry_run(&stack.stack, &stack.region);
     run.options.remove_protection = at.run.options.remove_protection;

@@ -26,7 +26,8 @@ const MOST_STACKS: usize = 25;
 /// Each survey has the states of a stack in memory.
 const AT_ONCE: usize = 5;
 
-/// The survey of a run's stacks. If it refuses the run, the refusal has only advice that helps.
+/// Surveys a run's stacks, or returns `None` if they have no state or no leftovers to work on. If it refuses the run, the refusal
+/// has only advice that helps.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
     match survey_without(at, guardrails, region_given, &Gone::default()).await {
         Err(refusal) => Err(Box::pin(tried(at, refusal)).await),
@@ -34,7 +35,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
     }
 }
 
-/// The refusal without advice that would be refused in its turn.
+/// Tries the advice of the `refusal`, and returns it without the advice that would be refused in its turn.
 async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let mut refusal = cycle::advise(at, refusal).await;
     if let Some(used_by) = &mut refusal.used_by {
@@ -59,7 +60,8 @@ enum Reach {
     Neighbours,
 }
 
-/// Why `run` would be refused. An error that can pass costs only the advice, because the teardown itself asks again.
+/// Returns why `run` would be refused, or `None` if its survey passes. An error that can pass costs only the advice, because the
+/// teardown itself asks again.
 async fn refusal_of(at: Neighbourhood<'_>, run: &Run, reach: Reach) -> Option<RunError> {
     if let Err(refusal) = at.guardrails.check_run(run, &run.stack) {
         return Some(refusal);
@@ -94,7 +96,8 @@ async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunErro
     }
 }
 
-/// The stacks to tear down so that the `occupants` leave the containers of the run. None if they are too many for an output.
+/// Returns the stacks to tear down, in order, so that the `occupants` leave the containers of the run. The list is empty if they
+/// are too many for an output.
 pub(crate) async fn before_containers(at: Neighbourhood<'_>, occupants: &BTreeSet<User>) -> Vec<User> {
     let mut users: Vec<User> = occupants.iter().cloned().collect();
     users.dedup_by(|one, other| one.is_same(other));
@@ -125,7 +128,8 @@ async fn ask_users(at: Neighbourhood<'_>, mut users: Vec<User>) -> Vec<Asked> {
     asked
 }
 
-/// The advised command has none of the request's options.
+/// Surveys the teardown of `user` to learn whether it would be refused. Like the advised command, it has none of the request's
+/// options.
 async fn ask(at: Neighbourhood<'_>, user: User, reach: Reach) -> Asked {
     let mut location = at.run.location();
     location.prefix = user.prefix.clone().unwrap_or(location.prefix);
@@ -134,6 +138,7 @@ async fn ask(at: Neighbourhood<'_>, user: User, reach: Reach) -> Asked {
     Asked { user: User { is_in_one_region, ..user }, refusal }
 }
 
+/// Says whether the stack has exactly one state, and that is not a legacy one. Returns `false` if the listing fails.
 async fn is_in_one_region(at: Neighbourhood<'_>, prefix: &str, stack: &str) -> bool {
     regions_of(at.bucket, prefix, stack).await.is_ok_and(|states| matches!(&states[..], [only] if !only.legacy))
 }

@@ -46,6 +46,7 @@ impl<B: ?Sized> Overlay<B> {
         self.changes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Applies to a listing the changes under `prefix` whose keys pass `is_meant`, and returns it in the order of the keys.
     fn with_changes(&self, listed: Vec<ListedObject>, prefix: &str, is_meant: impl Fn(&String) -> bool) -> Vec<ListedObject> {
         let changes = self.changes();
         let under = changes.range(prefix.to_owned()..).take_while(|(key, _)| key.starts_with(prefix));
@@ -61,7 +62,8 @@ impl<B: ?Sized> Overlay<B> {
         all.into_values().collect()
     }
 
-    /// Only an earlier change can break a condition, because the caller has just read what the bucket has.
+    /// Stores `new` under `key`, or deletes the key for `None`, and fails if `when` does not hold. Only an earlier change can
+    /// break a condition, because the caller has just read what the bucket has.
     fn change(&self, operation: &'static str, key: &str, new: Option<Object>, when: &When) -> Result<(), BucketError> {
         let mut changes = self.changes();
         let holds = changes.get(key).is_none_or(|old| match when {
@@ -77,7 +79,8 @@ impl<B: ?Sized> Overlay<B> {
     }
 }
 
-/// S3 has no such ETag, so a warm container never takes what it remembers of this object for a real one.
+/// Returns the object that this write would store, with an ETag made from its body. S3 has no such ETag, so a warm container
+/// never takes what it remembers of this object for a real one.
 fn object(Put { body, metadata, .. }: Put) -> Object {
     Object { etag: format!("\"assumed-{}\"", digest(&body)), body, metadata, date: None, last_modified: None, kms_key: None }
 }
@@ -96,7 +99,8 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         }
     }
 
-    /// Only a state that Ebb cannot parse is read in pieces, and such a state has no plan.
+    /// Reads a piece from the real bucket, without the changes. Only a state that Ebb cannot parse is read in pieces, and such a
+    /// state has no plan.
     async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
         self.bucket.get_piece(key, first, length).await
     }
@@ -111,7 +115,8 @@ impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
         self.change("DeleteObject", key, None, &when)
     }
 
-    /// Each change is on the page to which its key belongs, because readers rely on the order of the keys.
+    /// Returns a page of the real listing with the changes applied. Each change is on the page to which its key belongs, because
+    /// readers rely on the order of the keys.
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
         let from: Position = next.and_then(|next| serde_json::from_str(next).ok()).unwrap_or_default();
         let mut listed = self.bucket.list(prefix, from.token.as_deref(), limit).await?;

@@ -22,6 +22,7 @@ impl<K: Eq + Hash, V> Remembered<K, V> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns the cell that remembers the value for `key`, and adds an empty one if there is none.
     fn cell(&self, key: K) -> Arc<OnceCell<V>> {
         self.cells().entry(key).or_default().clone()
     }

@@ -19,7 +19,8 @@ use crate::guardrails::extended_rights;
 use crate::handlers::planner::PlannerDeps;
 use crate::survey::first_deployment::FirstDeployment;
 
-/// The run's region is empty if the request names none.
+/// Answers a request with `ifExists` whose stack has no state, and tries again after an error that can pass. The run's region is
+/// empty if the request names none.
 pub(crate) async fn without_state(run: &Run, request: &Request, deps: &PlannerDeps) -> Result<CheckAnswer> {
     let (bucket, clock) = (deps.services.accounts.bucket(run).await?, &*deps.services.clock);
     // From another account, `ebb doctor` checks the role with such a dry run.
@@ -27,6 +28,8 @@ pub(crate) async fn without_state(run: &Run, request: &Request, deps: &PlannerDe
     retry_transient(clock, || answer(&*bucket, clock, run, request, role_advice.clone())).await
 }
 
+/// Succeeds with nothing to delete if the stack is gone, and fails if it may live in another region, prefix or nested stack. If
+/// cdkd holds its lock, a teardown in that region continues and waits for it, and any other run is refused.
 async fn answer(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -73,7 +76,8 @@ async fn answer(
     }))
 }
 
-/// A nested stack can outlive its parent, and still has its resources. Those in `other_regions` have a parent there.
+/// Fails if a nested stack of the run's stack still has a state or a journal outside `other_regions`. A nested stack can outlive
+/// its parent, and still has its resources. Those in `other_regions` have a parent there.
 async fn refuse_nested(bucket: &dyn Bucket, run: &Run, other_regions: &[String]) -> Result<()> {
     let keys = keys_under(bucket, &format!("{}/{}", run.prefix, nesting::start_of_nested(&run.stack))).await?;
     let name = |key: &String| match parse_state_key(&run.prefix, key)? {
@@ -94,8 +98,8 @@ async fn refuse_nested(bucket: &dyn Bucket, run: &Run, other_regions: &[String])
     Err(RunResult::StackNotFound.because(format!("{}. {why}. Tear that down with allowNestedChild", no_state(run))))
 }
 
-/// For a request without a prefix: cdkd's marker may say that the stack lives under another one, in any region. Returns a warning if
-/// Ebb may not read the markers, as with a role that sees only one prefix.
+/// Refuses a request without a prefix if cdkd's marker says that the stack lives under another one, in any region. Returns a
+/// warning if Ebb may not read the markers, as with a role that sees only one prefix.
 async fn refuse_marked(bucket: &dyn Bucket, run: &Run) -> Result<Option<String>> {
     let file = format!("/{}.json", ebb_model::root_of(&run.stack));
     let other = async {
@@ -121,7 +125,7 @@ async fn refuse_marked(bucket: &dyn Bucket, run: &Run) -> Result<Option<String>>
     Err(RunResult::StackNotFound.because(format!("{}. {why}. Set `prefix` to the one that you mean", no_state(run))))
 }
 
-/// The locks of cdkd on the stack, in all regions.
+/// Returns the unexpired locks of cdkd on the stack, in all regions.
 async fn deployments(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<FirstDeployment>> {
     let mut running = Vec::new();
     let folder = format!("{}/{}/", run.prefix, run.stack);

@@ -37,7 +37,8 @@ use crate::schedule::origin;
 use crate::stack_order::needed_by;
 use crate::waves::{after_plans, first_of_dry_run};
 
-/// The run, or the error and cause with which the state machine fails.
+/// Checks the request of a teardown, and returns its run, or the error and cause with which the state machine fails. It also
+/// answers an objection, and makes the first plan of a dry run.
 pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAnswer, Failure> {
     let began = deps.services.clock.now();
     let home = match parse_arn(execution) {
@@ -92,7 +93,8 @@ pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAn
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
 }
 
-/// The command and other accounts start no schedule's teardown, so Scheduler is not asked for them.
+/// Refuses a request whose `confirmResources` come from the input of a schedule. The command and other accounts start no
+/// schedule's teardown, so Scheduler is not asked for them.
 async fn refuse_scheduled_confirmations(request: &Request, input: &str, execution: &str, deps: &PlannerDeps) -> Result<()> {
     let Err(refusal) = refuse_confirmations(request) else { return Ok(()) };
     if is_first_hand(execution, &request.stack) || request.requested_by.is_some() {
@@ -113,6 +115,7 @@ async fn without_region(run: Run, request: &Request, not_found: &RunError, deps:
     })
 }
 
+/// Returns the answer that refuses `run`, with the short names of its resources and, for some dry runs, a warning of a lock.
 async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> CheckAnswer {
     let mut output = RunOutput::refusal(run, run_error);
     let names = short_names::for_refusal(run_error, run, deps).await.unwrap_or_default();
@@ -131,7 +134,8 @@ async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) 
     refuse_with(&output, run.dry_run)
 }
 
-/// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.
+/// Returns the run with exact IDs in place of the names in `retainResources` and `confirmResources`. The state machines carry the
+/// run from here on, so nothing that renews or releases its lock depends on a name.
 async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
     if run.retain_resources.is_empty() && run.confirm_resources.is_empty() {
         return Ok(run.clone());
@@ -140,6 +144,7 @@ async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
     with_exact_ids(&*bucket, run).await
 }
 
+/// Logs the error and returns the answer that refuses the request. `run` is `None` if the check has not got that far.
 fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {
     let output = match run {
         Some(run) => RunOutput::refusal(run, run_error),
@@ -148,11 +153,14 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
     refuse_with(&output, dry_run)
 }
 
+/// Logs the refusal in `output`, and returns it as the answer of the check.
 fn refuse_with(output: &RunOutput, dry_run: bool) -> CheckAnswer {
     tracing::warn!(run = output.run_id, error = %output.result, cause = %output.message, "check refused");
     CheckAnswer::refuse(output, dry_run)
 }
 
+/// Surveys the run's stack, and returns the answer that lets the run start, or why it is refused. For a dry run, the answer has
+/// the first plan, too, if that could be made.
 async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
     let stored = deps.services.accounts.bucket(run).await?;
@@ -218,7 +226,7 @@ async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, de
     }
 }
 
-/// The same for a request with `ifExists`.
+/// Answers a request with `ifExists` whose stack has no state, or no leftovers.
 async fn nothing_to_delete(run: &Run, request: &Request, deps: &PlannerDeps) -> Result<CheckAnswer> {
     if run.is_of_leftovers() { Ok(no_leftovers::nothing_to_do(run)) } else { if_exists::without_state(run, request, deps).await }
 }

@@ -5,7 +5,8 @@ use ebb_engine::RunOutput;
 use ebb_model::{Bucket, Result, Run, text};
 use ebb_store::leftovers;
 
-/// The answer of the check if no entry is open. A list proves that the stack's name has no typing error.
+/// Succeeds with nothing to delete if the list has entries though none is open, and fails if it is empty or missing. A list
+/// proves that the stack's name has no typing error.
 pub(crate) async fn without_open_entries(run: &Run, bucket: &dyn Bucket) -> Result<CheckAnswer> {
     let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
     if list.entries.is_empty() { Err(leftovers::no_list(run)) } else { Ok(nothing_to_do(run)) }

@@ -9,6 +9,7 @@ use ebb_store::bucket::retry::retry_transient;
 use crate::handlers::planner::PlannerDeps;
 use crate::sweep::announced::{Announcement, running_sweeps};
 
+/// Carries out the objection in `input`, and returns the answer that ends its execution.
 pub(super) async fn answer(input: &str, execution: &str, deps: &PlannerDeps) -> Result<CheckAnswer> {
     let request = ObjectionRequest::parse(input)?;
     let PlannerDeps { services, guardrails, .. } = deps;
@@ -29,7 +30,8 @@ pub(super) async fn answer(input: &str, execution: &str, deps: &PlannerDeps) -> 
     Ok(CheckAnswer::succeed_with(answer.output()))
 }
 
-/// A sweep looks for a keep only when its notice ends, and a sender has no `ebb list` that would show that.
+/// Adds to each keep the announcement of a running sweep that names its stack, if the keep expires before that notice ends. A
+/// sweep looks for a keep only when its notice ends, and a sender has no `ebb list` that would show that.
 async fn add_notices(keeps: &mut [KeepOfStack], place: &OpenPlace, execution: &str, deps: &PlannerDeps) -> Result<()> {
     let running = deps.services.executions.running_in_same_machine(&execution.replacen("-teardown:", "-sweep:", 1)).await?;
     let sweeps = running_sweeps(running, &deps.services, &deps.guardrails).await?;

@@ -12,7 +12,8 @@ use ebb_store::saving::{self, Saver, Wish};
 
 use crate::handlers::planner::PlannerDeps;
 
-/// The run with what it has saved. Its region is empty if the request names none, and the stack has no state.
+/// Saves the data in `retainResources`, and returns the run with the outcome, also a failure, in `saving`. Its region is empty if
+/// the request names none, and the stack has no state.
 pub(super) async fn with_saving(run: Run, deps: &PlannerDeps) -> Run {
     if run.retain_resources.is_empty() {
         return run;
@@ -27,6 +28,7 @@ pub(super) async fn with_saving(run: Run, deps: &PlannerDeps) -> Run {
     Run { saving: Some(Box::new(saving.for_run())), ..run }
 }
 
+/// Saves the data in `retainResources`. For a dry run, or if a guardrail forbids the teardown, it only says what is not saved.
 async fn save(run: &Run, deps: &PlannerDeps) -> Result<Saving> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let run = saving::with_region(&*bucket, run).await?;
@@ -38,7 +40,8 @@ async fn save(run: &Run, deps: &PlannerDeps) -> Result<Saving> {
     Saver { bucket: &*bucket, clock: &*deps.services.clock, ignored: &deps.guardrails.ignored_prefixes }.save(&wish).await
 }
 
-/// Whoever may only start teardowns has no say about a stack that the guardrails take out of their reach.
+/// Says whether a guardrail forbids the run, by its names, its states or its number of resources. Whoever may only start
+/// teardowns has no say about a stack that the guardrails take out of their reach.
 async fn is_forbidden(bucket: &dyn Bucket, run: &Run, guardrails: &Guardrails) -> Result<bool> {
     let lifts_protection = run.options.remove_protection;
     let mut is_forbidden = guardrails.check_run(run, &run.stack).is_err();

@@ -7,7 +7,8 @@ use ebb_store::resource_names::candidates_in_states;
 
 use crate::handlers::planner::PlannerDeps;
 
-/// If the states cannot be read, people get the IDs.
+/// Returns the short names of the stack's resources, or `None` if the refusal names none or the run is for leftovers. If the
+/// states cannot be read, people get the IDs.
 pub(super) async fn for_refusal(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> Option<ShortNames> {
     let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
     let names_resources = offers_to_retain || run_error.used_by.is_some();

@@ -48,10 +48,12 @@ async fn is_unused(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -
     free && matches!(bucket.get(&key.state()).await, Ok(None))
 }
 
+/// Says whether the stack is known to have no written state, but only one that Ebb makes up from its journal.
 async fn is_without_state(bucket: &dyn Bucket, record: &RunRecord) -> bool {
     matches!(ebb_store::cdkd::state_file::read(bucket, &record.run.key()).await, Ok(Some(file)) if file.is_of_journal())
 }
 
+/// Says whether the index of the stack's events names this run. Returns `false` if it cannot be read.
 async fn is_indexed(bucket: &dyn Bucket, record: &RunRecord) -> bool {
     let index = bucket.get(&record.run.key().events_index()).await;
     let names = |body: &[u8]| String::from_utf8_lossy(body).contains(&record.run.run_id);

@@ -9,6 +9,7 @@ use ebb_render::report::Forecast;
 use ebb_store::cdkd::state_file;
 use ebb_store::lock;
 
+/// Returns the order of a dry run's deletes and the typical time of their longest chain, or `None` if a state cannot be read.
 pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<Forecast> {
     let graph = state_file::graph(bucket, record).await?;
     Some(Forecast {
@@ -24,7 +25,8 @@ pub(crate) struct LockWarning {
     pub other_stack: Option<Locked>,
 }
 
-/// Several stacks start only if none is locked, so a lock that Ebb cannot read counts, too.
+/// Returns a warning about a lock that would refuse the teardown now, or `None` if no lock is in the way. Several stacks start
+/// only if none is locked, so a lock that Ebb cannot read counts, too.
 pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<LockWarning> {
     match lock::in_the_way(bucket, clock, run).await {
         Ok(None) => None,
@@ -41,6 +43,7 @@ pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &R
     }
 }
 
+/// Returns the IDs of the resources that the run would delete, wave by wave, and sorted within each wave.
 fn levels(graph: &Graph, record: &RunRecord) -> Vec<Vec<String>> {
     let id = |node: usize| graph.nodes()[node].id.as_str();
     let is_kept = |row: &ResourceRecord| row.status.is_settled() || record.run.options.skip_guarded && row.guard().is_some();

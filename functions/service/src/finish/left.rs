@@ -15,7 +15,7 @@ const MAX_NAMED: usize = 3;
 const NOT_PUT_BACK: &str = "retained.json may lack what stays, so the next deployment may not know of it";
 const MARKS_STAY: &str = "Ebb may still retain keys for data that is deleted";
 
-/// Returns warnings.
+/// Writes what the run leaves into the stack's list of leftovers, and tries again after any error. Returns warnings.
 pub(crate) async fn write_list(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
     let written = retry_while(clock, Result::is_err, || leftovers::write(bucket, clock, record)).await;
     written.unwrap_or_else(|run_error| vec![run_error.message])
@@ -37,11 +37,13 @@ pub(crate) async fn prune_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<S
     })
 }
 
-/// For the last finish of a run: no later run lists saved rows that are deleted, so their old versions would stay. Returns warnings.
+/// Deletes the old versions of saved rows in the last finish of a run. No later run lists saved rows that are deleted, so their
+/// old versions would stay. Returns warnings.
 pub(crate) async fn purge_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
     if may_change_rows(record) { saved_rows::purge_old_versions(bucket, &record.run.key()).await } else { Vec::new() }
 }
 
+/// Says whether the run has saved rows, or may end entries of the list, whose saved rows are then not needed.
 fn may_change_rows(record: &RunRecord) -> bool {
     !record.traces.saved_rows.is_empty() || Update::from_record(record).may_end_entries()
 }
@@ -79,6 +81,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
     retry_while(clock, |warnings: &Vec<String>| !warnings.is_empty(), || try_to_settle_leftovers(bucket, clock, record)).await
 }
 
+/// Tries once to settle `retained.json` and to remove deleted leftovers from the marks. Returns a warning for each that fails.
 async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
     let put_back = adoptable::settle(bucket, clock, record).await.map_err(|error| format!("{NOT_PUT_BACK}: {}", error.message));
     let ended = marks::end_for_leftovers(bucket, clock, record).await;
@@ -86,7 +89,7 @@ async fn try_to_settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record:
     put_back.err().into_iter().chain(ended.err()).collect()
 }
 
-/// For a run with `onlyLeftovers`: how many entries stay for lack of an option.
+/// Says for a run with `onlyLeftovers` how many entries stay for lack of an option, and of which. Returns `None` if none does.
 pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let options: Vec<&str> = record.traces.listed.entries.keys().filter_map(|id| record.option_that_deletes(id)).collect();
     let with =
@@ -109,7 +112,7 @@ pub(crate) async fn has_earlier_leftovers(bucket: &dyn Bucket, record: &RunRecor
     list.entries.iter().any(|entry| !entry.dismissed && entry.kind != Kind::PendingDeletion)
 }
 
-/// For the message of a run: how much it leaves that no state has recorded.
+/// Returns the part of a run's message that counts what it leaves and no state has recorded, or `None` if there is nothing.
 pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
     let candidates = &record.traces.candidates;
     let listed = candidates.iter().filter(|candidate| candidate.treatment() == Treatment::Listed).count();
@@ -124,6 +127,8 @@ pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
     }
 }
 
+/// Adds to the record the warnings about what the run leaves: resources of cancelled deployments, retained names, saved buckets
+/// that a push can delete, and log groups.
 pub(crate) fn warn(record: &mut RunRecord) {
     if (record.run.dry_run || record.takes_effect())
         && let Some(warning) = cancelled_warning(record)
@@ -153,7 +158,8 @@ pub(crate) fn warn(record: &mut RunRecord) {
     }
 }
 
-/// Begun creates come first, because no later run can ask AWS about them.
+/// Returns the warning that names what a cancelled deployment has left in AWS, or `None` if there is nothing. Begun creates come
+/// first, because no later run can ask AWS about them.
 fn cancelled_warning(record: &RunRecord) -> Option<String> {
     let mut left =
         Vec::from_iter(record.traces.candidates.iter().filter(|it| it.facts.is_of_cancelled_deployment() && it.has_entry()));

@@ -313,6 +313,7 @@ impl<'a> Finisher<'a> {
         Ok(self.write(&record, &etag).await?.map(|etag| StoredRecord { record, etag }))
     }
 
+    /// Ends the record in memory: adds its last warnings, its result, its message and the time.
     fn add_result(&self, record: &mut RunRecord, reported: Option<&ReportedError>, problem: Option<&RunError>) {
         left::warn(record);
         let (result, message) = verdict(record, reported, problem);
@@ -352,8 +353,8 @@ impl<'a> Finisher<'a> {
         }
     }
 
-    /// The same for a run that may not change its states any more. The list of leftovers still needs what these deletes have left.
-    /// Returns whether there were any.
+    /// Adds the results that did not reach the planner to the record of a run that may not change its states any more. The list
+    /// of leftovers still needs what these deletes have left. Returns whether there were any.
     async fn add_results_without_lock(&self, record: &mut RunRecord) -> Result<bool, Failure> {
         if !record.resources.values().any(ResourceRecord::is_being_deleted) {
             return Ok(false);
@@ -375,6 +376,8 @@ impl<'a> Finisher<'a> {
         Ok(!deleted.is_empty())
     }
 
+    /// Settles the states, and says how that went. A failure changes the result only after a conflict, a lost lock, or a teardown
+    /// that was otherwise complete.
     async fn settled(&self, record: &RunRecord, reported: Option<&ReportedError>, files: &mut Files) -> Result<Settled, Failure> {
         let run_error = match settle(self.bucket, self.clock, record, files).await? {
             Ok(warnings) => return Ok(Settled { warnings, ..Settled::default() }),
@@ -394,6 +397,7 @@ impl<'a> Finisher<'a> {
         Ok(Settled { problem: None, warnings, is_kept: true, not_written: Some(run_error) })
     }
 
+    /// Writes the record if it still has `etag`, and returns the new ETag, or `None` if another call has changed it.
     async fn write(&self, record: &RunRecord, etag: &str) -> Result<Option<String>, Failure> {
         match record::write(self.bucket, self.clock, record, Some(etag)).await {
             Ok(etag) => Ok(Some(etag)),
@@ -430,12 +434,14 @@ impl<'a> Finisher<'a> {
         answer
     }
 
+    /// Reads what a dry run expects of a teardown that starts now: its forecast, and a lock that is in its way.
     async fn prospect(&self, record: &RunRecord) -> Prospect {
         let (forecast, lock_warning) =
             tokio::join!(forecast::forecast(self.bucket, record), forecast::lock_warning(self.bucket, self.clock, self.run));
         Prospect { forecast, lock_warning }
     }
 
+    /// Writes the report of a dry run, with the forecast and the warning of a lock, and returns its answer.
     async fn publish_dry_run(&self, mut record: RunRecord, prospect: Prospect, repeated: bool) -> FinishAnswer {
         if let Some(warning) = &prospect.lock_warning {
             record.warn(Caution::Locked, &warning.text);
@@ -468,12 +474,14 @@ impl<'a> Finisher<'a> {
         (record, files)
     }
 
+    /// Releases the run's locks and deletes their old versions. A failure is not returned.
     async fn release_and_purge(&self) {
         let (released, _) = self.release().await;
         purge_locks(&self.patient(), &released).await;
     }
 
-    /// The bucket for the files whose failed delete is only a warning, so that no repeated finish comes back for them.
+    /// Returns the bucket that repeats a request after an error that can pass. It is for the files whose failed delete is only a
+    /// warning, so that no repeated finish comes back for them.
     fn patient(&self) -> Patient<'_> {
         Patient::with(self.bucket, self.clock)
     }
@@ -509,6 +517,8 @@ pub(crate) fn mark_removed(record: &mut RunRecord) {
     mark_removed_unless(record, None);
 }
 
+/// Marks the stack's state and its empty unlisted nested states as removed, if the teardown is complete and no error is
+/// `reported`.
 fn mark_removed_unless(record: &mut RunRecord, reported: Option<&ReportedError>) {
     let removed = is_clean(record, reported) && had_state(record);
     for stack in record.remains.empty_stacks.iter().chain([&record.run.stack]) {

@@ -27,6 +27,7 @@ pub(crate) async fn replace(bucket: &dyn Bucket, record: &RunRecord, defaults: O
     write_files(Existing::IsReplaced, bucket, record, None, defaults).await
 }
 
+/// Writes the report as JSON and as a page, and returns where they are. A file that could not be written is left out.
 async fn write_files(
     existing: Existing,
     bucket: &dyn Bucket,
@@ -43,6 +44,7 @@ async fn write_files(
     ReportFiles { json, html, url }
 }
 
+/// Writes one file of the report and returns its S3 URI, also if it was there already. Logs a failure and returns `None`.
 async fn put(bucket: &dyn Bucket, key: String, put: Put, existing: Existing) -> Option<String> {
     let replaced = match existing {
         Existing::Stays => None,

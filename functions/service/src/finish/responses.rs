@@ -21,7 +21,7 @@ pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) ->
     warnings
 }
 
-/// Returns a warning if the object or an old version of it stays.
+/// Deletes the object at `key` and its old versions. Returns a warning if the object or an old version of it stays.
 async fn remove(bucket: &dyn Bucket, key: &str) -> Option<String> {
     // In a versioned bucket, the delete of a missing object would create a delete marker.
     let deleted = match bucket.get(key).await {

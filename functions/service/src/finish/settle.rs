@@ -35,6 +35,8 @@ pub(crate) async fn may_settle(bucket: &dyn Bucket, clock: &dyn Clock, record: &
     Ok(Ok(()))
 }
 
+/// Checks that the run still holds the lock of `key`, open or closed. The inner error says why it does not; the outer one means
+/// that the lock could not be read in time.
 async fn holds(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, record: &RunRecord) -> Result<Result<(), Shut>, Failure> {
     for _ in 0..TRIES {
         let view = read_fence(bucket, clock, key, &record.run).await.map_err(|error| {

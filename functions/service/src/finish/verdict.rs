@@ -22,11 +22,13 @@ pub(crate) struct ReportedError {
 }
 
 impl ReportedError {
+    /// Returns the error that the state machine reports, or `None` if its name is missing or empty.
     pub(crate) fn new(error: Option<String>, cause: Option<String>) -> Option<Self> {
         Some(ReportedError { error: error.filter(|error| !error.is_empty())?, cause: cause.filter(|cause| !cause.is_empty()) })
     }
 
-    /// The run's error for it. If Ebb does not know the name, the result is `Error`, and the message contains the name.
+    /// Converts the reported name and cause into the run's error. If Ebb does not know the name, the result is `Error`, and the
+    /// message contains the name.
     pub(crate) fn run_error(&self) -> RunError {
         let report: Option<Value> = self.cause.as_deref().and_then(|cause| serde_json::from_str(cause).ok());
         let message = report.as_ref().map_or(self.cause.as_deref(), |report| report["message"].as_str()).unwrap_or_default();
@@ -51,7 +53,8 @@ pub(crate) fn had_state(record: &RunRecord) -> bool {
     record.stacks.contains_key(&record.run.stack)
 }
 
-/// `problem` says why the state was not settled: a lost lock, a conflict, or a ledger that could not be deleted.
+/// Returns the run's result and message. Of several errors, `reported` counts first, then the record's, then `problem`. `problem`
+/// says why the state was not settled: a lost lock, a conflict, or a ledger that could not be deleted.
 pub(crate) fn verdict(
     record: &RunRecord,
     reported: Option<&ReportedError>,
@@ -80,6 +83,7 @@ pub(crate) fn verdict(
     }
 }
 
+/// Returns the message of a dry run: how much it would delete, what would stop it, and what would be left.
 fn found(record: &RunRecord) -> String {
     let (guarded, free): (Vec<Resource<'_>>, Vec<Resource<'_>>) =
         record.resources.iter().filter(|(_, row)| row.status == Status::Waiting).partition(|(_, row)| row.guard().is_some());
@@ -105,7 +109,8 @@ fn found(record: &RunRecord) -> String {
     parts.join("; ")
 }
 
-/// The options that lift all these guards. The plan of a sweep has only this message, and no next inputs.
+/// Returns a clause that names the options that lift all these guards, or `None` if one has no option that the run may offer. The
+/// plan of a sweep has only this message, and no next inputs.
 fn lifting(record: &RunRecord, guarded: &[Resource<'_>]) -> Option<String> {
     let option = |(_, row): &Resource<'_>| row.guard()?.0.option().filter(|option| record.run.may_offer(option));
     let options: BTreeSet<&str> = guarded.iter().map(option).collect::<Option<_>>()?;
@@ -113,7 +118,8 @@ fn lifting(record: &RunRecord, guarded: &[Resource<'_>]) -> Option<String> {
     Some(format!("; {} would delete {}", options.join(" with "), if guarded.len() == 1 { "it" } else { "them" }))
 }
 
-/// The message has room for the reason of one resource.
+/// Returns a colon and the reason of the only guarded resource, or an empty text unless there is exactly one. The message has
+/// room for the reason of one resource.
 fn only_cause(guarded: &[Resource<'_>]) -> String {
     let [(_, row)] = guarded else { return String::new() };
     row.guard().map_or_else(String::new, |(_, why)| format!(": {}", text::brief(why, 120)))
@@ -155,12 +161,13 @@ fn why_retained(record: &RunRecord) -> String {
     format!(": {}", text::first(&names, MAX_NAMES, ", "))
 }
 
+/// Returns `3 already gone` for the resources that the run has found gone, or `None` if there are none.
 fn gone(record: &RunRecord) -> Option<String> {
     let gone = record.resources.values().filter(|row| record.has_found_gone(row)).count();
     (gone > 0).then(|| format!("{gone} already gone"))
 }
 
-/// What `deleteLogs` has done, or would do.
+/// Says in words how many log groups `deleteLogs` has deleted, or would delete. Returns `None` if there are none.
 fn log_groups(record: &RunRecord) -> Option<String> {
     let deletes = record.traces.log_deletes.values();
     let (n, what) = match record.run.dry_run {

@@ -55,6 +55,8 @@ pub(super) struct Found {
     pub(super) doubtful: Reasons,
 }
 
+/// Reads the stack's history for the resources that have left its states and may still exist. It also finds the earlier keys of
+/// its data, and what the history leaves in doubt.
 pub(super) async fn find(
     at: Neighbourhood<'_>,
     deps: &PlannerDeps,
@@ -137,6 +139,8 @@ pub(super) async fn find(
 }
 
 impl Found {
+    /// Writes the candidates, the earlier log groups and the failed creates into the record, and warns of each gap in the
+    /// history.
     pub(super) fn note(self, record: &mut RunRecord, graph: &Graph) {
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
@@ -193,8 +197,8 @@ async fn drop_settled(at: Neighbourhood<'_>, runs: &[PastRun], candidates: &mut 
     Ok(())
 }
 
-/// Takes out what has moved to another stack. That stack counts even if a dry run assumes its teardown: AWS would say today that the
-/// resource exists, and after that teardown it is gone, or has its own marks.
+/// Removes from `candidates` those that another stack's state records now, and returns them. That stack counts even if a dry run
+/// assumes its teardown: AWS would say today that the resource exists, and after that teardown it is gone, or has its own marks.
 async fn take_recorded_elsewhere(
     at: Neighbourhood<'_>,
     deps: &PlannerDeps,

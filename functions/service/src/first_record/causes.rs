@@ -8,7 +8,8 @@ use ebb_model::{Bucket, Result};
 use crate::marks::kms_keys::KeyHolders;
 use crate::marks::{bucket_key, kms_keys};
 
-/// Returns the retained resources whose marks may end if AWS is asked.
+/// Reads the marks of the keys and the state bucket's own key, and retains in the record all that has a cause to stay. Returns
+/// the retained resources whose marks may end if AWS is asked.
 pub(super) async fn apply(
     bucket: &dyn Bucket,
     record: &mut RunRecord,

@@ -17,16 +17,18 @@ pub(crate) struct EarlierRuns {
 }
 
 impl EarlierRuns {
+    /// Reads the plan that the run is bound to, and the stack's present life. Each part has its own error.
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> EarlierRuns {
         let (plan, life) = tokio::join!(read_plan(bucket, run), Life::read(bucket, run));
         EarlierRuns { plan, life }
     }
 
-    /// For a run that is refused.
+    /// Returns no plan and an empty life, for a run that is refused.
     pub(crate) fn none() -> EarlierRuns {
         EarlierRuns { plan: Ok(None), life: Ok(Life::default()) }
     }
 
+    /// Returns the size of the states' old versions that the first plan will read, or 0 if they could not be listed.
     pub(crate) fn bytes_to_read(&self) -> u64 {
         self.life.as_ref().map_or(0, |life| life.versions.bytes())
     }
@@ -41,6 +43,8 @@ pub(crate) struct Life {
 }
 
 impl Life {
+    /// Reads the events of the stack's present life, lists its old versions, and reads its failed teardowns for a dry run. A run
+    /// for leftovers gets an empty life.
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Life> {
         if run.is_of_leftovers() {
             return Ok(Life::default());

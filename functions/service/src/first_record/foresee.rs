@@ -24,7 +24,8 @@ const SKIP_SNAPSHOT: &str = RequestOption::SkipFinalSnapshot.field();
 /// An offer reads the states once more. Two copies of larger ones may not fit into the memory of the function.
 const MOST_BYTES: usize = 8 << 20;
 
-/// The dry run that the request names in `plan`, if any.
+/// Reads the record of the dry run that the request names in `plan`, or returns `None` if it names none. Fails if that plan
+/// cannot bind the run, as when the stack was deleted after it.
 pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<RunRecord>> {
     let Some(id) = &run.plan else { return Ok(None) };
     let unread = |error: BucketError| match RunError::from(error) {
@@ -46,7 +47,8 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     Ok(Some(plan))
 }
 
-/// `doubtful` has the doubts that no option overrides.
+/// Adds the effects of the deletes to the first record of a dry run or a bound run, and binds the run to its `plan`. A dry run
+/// also learns which option would delete what stays. `doubtful` has the doubts that no option overrides.
 pub(crate) async fn note(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,
@@ -76,6 +78,7 @@ pub(crate) async fn note(
     }
 }
 
+/// Notes on each retained resource whether `deleteRetained` or `skipFinalSnapshot` would delete it, by planning with that option.
 async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone, doubtful: &Reasons) -> Result<()> {
     let (run, options) = (at.run, &at.run.options);
     let retains = |record: &RunRecord, code| record.resources.values().any(|row| row.is_retained() && row.has_reason(code));

@@ -23,8 +23,9 @@ const LONGEST_CAUSE: usize = 300;
 pub(crate) struct FailedRuns(Vec<RunRecord>);
 
 impl FailedRuns {
-    /// They only add a warning, so what cannot be read is left out. The `index` of the deployment events names the teardowns, and not
-    /// the many dry runs, which have records, too.
+    /// Reads the records of the stack's last three failed teardowns for a dry run, and none for any other run. They only add a
+    /// warning, so what cannot be read is left out. The `index` of the deployment events names the teardowns, and not the many
+    /// dry runs, which have records, too.
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run, index: &[u8]) -> FailedRuns {
         if !run.dry_run {
             return FailedRuns::default();
@@ -50,6 +51,7 @@ impl FailedRuns {
         plan.warn_all(Caution::MayFail, warnings);
     }
 
+    /// Returns a warning about the latest teardown that failed at this very resource, or `None` if none did.
     fn warning(&self, id: &str, planned: &ResourceRecord) -> Option<String> {
         let has_failed = |row: &&ResourceRecord| {
             // A guard or a blocked resource gets no call, and the plan finds those itself.

@@ -16,8 +16,9 @@ use crate::neighbours::Neighbourhood;
 use crate::neighbours::log_groups::named_logs;
 use crate::survey::run_scope;
 
-/// `others` are the log groups of the neighbours. Only a request with `deleteLogs` reads more from the bucket, and a dry
-/// run, which says whether that option would help.
+/// Notes in the first record what the run may leave, and which log groups must stay. A teardown of a stack also writes the
+/// retained log groups into its list of leftovers. `others` are the log groups of the neighbours. Only a request with
+/// `deleteLogs` reads more from the bucket, and a dry run, which says whether that option would help.
 pub(crate) async fn note(
     at: Neighbourhood<'_>,
     guardrails: &Guardrails,
@@ -71,7 +72,7 @@ pub(crate) async fn note(
     Ok(())
 }
 
-/// The lists in which another stack may have retained one of the groups. `keys` are those that the marks name.
+/// Reads the lists in which another stack may have retained one of the log groups. `keys` are those that the marks name.
 async fn other_lists(at: Neighbourhood<'_>, traces: &Traces, mut keys: Vec<StackKey>) -> Vec<Result<List, LeftoversError>> {
     let own = at.run.key();
     if at.run.options.delete_logs {

@@ -60,7 +60,9 @@ struct Findings {
     overridden: BTreeSet<String>,
 }
 
-/// [`ebb_engine::retention::causes`] decides what stays. The steps before it read what it needs, and those after it describe the deletes.
+/// Makes the first record of a run from its survey, and returns it with the graph of its resources.
+/// [`ebb_engine::retention::causes`] decides what stays. The steps before it read what it needs, and those after it describe the
+/// deletes.
 pub(crate) async fn make(
     at: Neighbourhood<'_>,
     deps: &PlannerDeps,
@@ -163,7 +165,7 @@ struct Begun {
     findings: Findings,
 }
 
-/// Moves the states of the survey into `files`.
+/// Begins the record from the survey, and moves the survey's states into `files`.
 fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun {
     // The newest one: a deployment that was killed may have written only the state of a nested stack.
     let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
@@ -209,7 +211,7 @@ fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -
     Begun { record, graph: survey.graph, findings }
 }
 
-/// For a stack that has no state any more, or that the survey has refused with `refusal`.
+/// Begins an empty record for a stack that has no state any more, or that the survey has refused with `refusal`.
 fn without_resources(at: Neighbourhood<'_>, refusal: Option<RunError>) -> Result<Begun> {
     let graph = Graph::build(Vec::new())?;
     let empty = waves::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
@@ -217,6 +219,7 @@ fn without_resources(at: Neighbourhood<'_>, refusal: Option<RunError>) -> Result
     Ok(Begun { record, graph, findings: Findings::default() })
 }
 
+/// Marks as failed each nested stack whose state cannot be used, if it still waits for its delete.
 fn fail_broken(record: &mut RunRecord, broken: Broken) {
     for (id, run_error) in broken {
         if record.resources.get(&id).is_some_and(|row| row.status == Status::Waiting) {

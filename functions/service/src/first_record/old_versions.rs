@@ -10,7 +10,8 @@ const LONGEST: Millis = 45_000;
 /// If fewer bytes take that long, S3 is slow. That passes, and Step Functions tries again.
 const MANY_BYTES: u64 = 16 << 20;
 
-/// `bytes` are those of the old versions that `planning` reads. It may read them twice, and must not write the run record.
+/// Runs `planning`, and refuses the run with `TooLarge` if it has many bytes to read and outlasts `LONGEST`. `bytes` are those of
+/// the old versions that `planning` reads. It may read them twice, and must not write the run record.
 pub(crate) async fn in_time<T>(
     bytes: u64,
     invoked_at: Millis,

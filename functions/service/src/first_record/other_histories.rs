@@ -15,8 +15,9 @@ use ebb_store::cdkd::stack_history::{OtherHistories, OtherStack};
 
 use crate::neighbours::Neighbourhood;
 
-/// Returns what they say about the run's keys, and why Ebb has not read all of them. `states` are those of all neighbours, each with
-/// its prefix. The survey of leftovers does not pass them on, because a sweep makes thousands of these.
+/// Reads the old versions of other stacks' states. Returns what they say about the run's keys, and why Ebb has not read all of
+/// them. `states` are those of all neighbours, each with its prefix. The survey of leftovers does not pass them on, because a
+/// sweep makes thousands of these.
 pub(super) async fn read(
     at: Neighbourhood<'_>,
     graph: &Graph,
@@ -41,7 +42,8 @@ pub(super) async fn read(
     Ok((found, histories.gap))
 }
 
-/// A key encrypts data only in its own region.
+/// Returns the stacks of the run's region whose history may have used its keys, except those of other previews. A key encrypts
+/// data only in its own region.
 fn possible_users<'a>(run: &Run, graph: &Graph, states: &'a [(String, IndexedState)]) -> Vec<OtherStack<'a>> {
     let mut trees: BTreeMap<(&str, &str), Vec<&IndexedState>> = BTreeMap::new();
     for (prefix, state) in states.iter().filter(|(_, state)| state.listed.region.as_ref() == Some(&run.region)) {

@@ -13,7 +13,8 @@ use super::candidates::Found;
 use super::{Findings, other_histories};
 use crate::neighbours::{Inside, Neighbourhood};
 
-/// Writes that data into the record. If Ebb cannot read all that it should, it adds the run's keys to what is `found` doubtful.
+/// Writes into the record the data outside the run that needs its keys, and the earlier keys of its own data. If Ebb cannot read
+/// all that it should, it adds the run's keys to what is `found` doubtful.
 pub(super) async fn note(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,
@@ -42,8 +43,8 @@ pub(super) async fn note(
     Ok(())
 }
 
-/// Lets a run for leftovers forget that data if the marks have all of it, because only through a mark can it ask AWS whether data is
-/// gone. A run that begins again has just removed such entries, so it follows its `earlier` record.
+/// Clears the record's `outside_data` in a run for leftovers if the marks have all of it, because only through a mark can it ask
+/// AWS whether data is gone. A run that begins again has just removed such entries, so it follows its `earlier` record.
 pub(super) async fn leave_to_marks(bucket: &dyn Bucket, record: &mut RunRecord, earlier: Option<&RunRecord>) -> Result<()> {
     if let Some(earlier) = earlier {
         record.traces.outside_data.clone_from(&earlier.traces.outside_data);
@@ -59,6 +60,7 @@ pub(super) async fn leave_to_marks(bucket: &dyn Bucket, record: &mut RunRecord, 
     Ok(())
 }
 
+/// Returns the buckets outside the run into which something has `written` with a key, by searching states and lists of leftovers.
 /// A stack without a writer into another bucket makes no request here.
 async fn buckets(
     at: Neighbourhood<'_>,

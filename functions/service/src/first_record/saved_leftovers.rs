@@ -14,6 +14,7 @@ use ebb_model::{Code, RequestOption, Result, Run, RunResult};
 use crate::neighbours::Neighbourhood;
 use crate::survey::only_leftovers;
 
+/// Notes in a plan of leftovers which saved data a printed confirmation may name: only what the same plan with it would delete.
 pub(super) async fn offer(
     at: Neighbourhood<'_>,
     record: &mut RunRecord,

@@ -10,8 +10,9 @@ use ebb_store::cdkd::stack_history::Events;
 
 use crate::neighbours::Neighbourhood;
 
-/// A teardown has read the `events` of the stack's present life. It asks only about a bucket that it would delete, so a run for
-/// leftovers asks, too, and reads the events of all lives for that.
+/// Returns the run's buckets with a chosen name that cdkd may have taken over rather than created. A teardown has read the
+/// `events` of the stack's present life. It asks only about a bucket that it would delete, so a run for leftovers asks, too, and
+/// reads the events of all lives for that.
 pub(super) async fn find(
     at: Neighbourhood<'_>,
     graph: &Graph,

@@ -41,7 +41,8 @@ pub struct Forecaster<'a> {
 }
 
 impl Forecaster<'_> {
-    /// The choices at `sweep.timestamp` in the locations that are `wanted`, or why the whole sweep would be refused.
+    /// Returns what the sweep would choose at `sweep.timestamp` in the locations that are `wanted`, within its limits, or why the
+    /// whole sweep would be refused.
     pub async fn choices(&self, sweep: &Sweep, wanted: impl Fn(&Location) -> bool) -> Result<Vec<Choice>> {
         let deps = &self.deps_at(sweep.timestamp);
         check_sweep(sweep, deps)?;
@@ -63,7 +64,7 @@ impl Forecaster<'_> {
         }
     }
 
-    /// With a clock that shows this time, unless it is over.
+    /// Returns the planner's dependencies with a clock that shows `time`, or the present if that time is over.
     pub(crate) fn deps_at(&self, time: Millis) -> PlannerDeps {
         let clock = self.services.clock.clone();
         let ahead = Ahead { by: time.saturating_sub(clock.now()), clock };
@@ -72,6 +73,7 @@ impl Forecaster<'_> {
     }
 }
 
+/// Returns what the sweep would choose in its location `n`, before the limits of the whole sweep, and changes nothing.
 async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &PlannerDeps) -> Choice {
     let selection = async {
         let found = find(sweep, location, deps).await?;

@@ -27,7 +27,8 @@ pub struct Due {
 }
 
 impl Rehearsal<'_> {
-    /// Ask after the sweep's first start, which notes since when a leftover is unused.
+    /// Returns the times from which the sweep may find each stack or leftover old enough. Ask after the sweep's first start,
+    /// which notes since when a leftover is unused.
     pub async fn dues(&self, sweep: &Sweep) -> Result<Vec<Due>> {
         let mut dues = Vec::new();
         for location in &sweep.locations {
@@ -97,7 +98,9 @@ impl Rehearsal<'_> {
         Ok(try_at_once(reads).await?.concat())
     }
 
-    /// An age counts from the teardown, from the end of a use, from a failed push, and from the day on which cdkd retained the resource again.
+    /// Returns, for each entry of the list, the times at which it may become older than `age`. An unreadable list has none. An
+    /// age counts from the teardown, from the end of a use, from a failed push, and from the day on which cdkd retained the
+    /// resource again.
     async fn dues_of_list(&self, stack_list: &leftovers::StackList, age: Millis) -> Result<Vec<Due>> {
         let (Ok(list), mut dues) = (&stack_list.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {

@@ -30,7 +30,8 @@ impl Forecaster<'_> {
         trees
     }
 
-    /// A stack whose pushes cannot be read is not among them, because the sweep may be able to read them later.
+    /// Returns those of the `chosen` stacks that a push has made young again since `chosen_at`. A stack whose pushes cannot be
+    /// read is not among them, because the sweep may be able to read them later.
     pub async fn pushed_since(
         &self,
         now: &StacksNow<'_>,

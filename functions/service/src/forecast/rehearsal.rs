@@ -64,7 +64,8 @@ pub struct Round {
 }
 
 impl Round {
-    /// One location can choose a stack that another one leaves for its region.
+    /// Sets the verdict of a subject, unless it is already chosen, or excluded with a problem. One location can choose a stack
+    /// that another one leaves for its region.
     fn add(&mut self, subject: Subject, verdict: RehearsedFate) {
         if !matches!(self.verdicts.get(&subject), Some(RehearsedFate::Chosen | RehearsedFate::Excluded { problem: Some(_), .. }))
         {
@@ -85,7 +86,8 @@ pub struct Rehearsal<'a> {
 }
 
 impl<'a> Rehearsal<'a> {
-    /// `objects` are the keys and ETags of all objects under `prefix`. With `only`, no other stack seems to have leftovers.
+    /// Begins a rehearsal on a snapshot of the bucket. `objects` are the keys and ETags of all objects under `prefix`. With
+    /// `only`, no other stack seems to have leftovers.
     pub fn new(
         forecaster: &Forecaster<'a>,
         bucket: &'a dyn Bucket,
@@ -112,6 +114,7 @@ impl<'a> Rehearsal<'a> {
         }
     }
 
+    /// Says whether the rehearsal sees the lists of leftovers of only some stacks.
     pub fn hides_lists(&self) -> bool {
         self.lists.is_some()
     }
@@ -168,6 +171,7 @@ impl<'a> Rehearsal<'a> {
         Ok(round)
     }
 
+    /// Adds a verdict for each leftover of the stack to the `round`. One that its run would delete gets the fate of the list.
     fn add_leftovers(&mut self, stack: &StackRef, list_fate: &RehearsedFate, fates: &LeftoverFates, round: &mut Round) {
         for (key, fate) in fates {
             let subject = Subject { stack: stack.clone(), entry: Some(key.clone()) };
@@ -188,7 +192,8 @@ impl<'a> Rehearsal<'a> {
         }
     }
 
-    /// Later starts do not find these any more.
+    /// Removes these stacks and leftovers from the rehearsal's copy of the bucket, so that later starts do not find them any
+    /// more.
     pub async fn remove(&mut self, subjects: &[Subject]) -> Result<()> {
         if !subjects.is_empty() {
             // The real index must not forget what still exists.
@@ -210,6 +215,7 @@ impl<'a> Rehearsal<'a> {
         Ok(())
     }
 
+    /// Removes these entries from the stack's list in the rehearsal. One whose delete leaves a copy is dismissed instead.
     async fn remove_leftovers(&self, stack: &StackRef, subjects: &[Subject]) -> Result<()> {
         let key = self.key(stack);
         let mut list = leftovers::read(&self.bucket, &key).await?.in_todays_version();
@@ -226,7 +232,7 @@ impl<'a> Rehearsal<'a> {
         Ok(())
     }
 
-    /// The states, journals and events that the stack and its nested stacks have.
+    /// Returns the keys of the states, journals and events that the stack and its nested stacks have.
     pub(super) async fn files_of(&self, stack: &StackRef) -> Result<Vec<String>> {
         let (root, folder) = (self.key(stack), format!("{}/", self.prefix));
         let mut keys = keys_under(&self.bucket, &format!("{folder}{}/", stack.stack)).await?;
@@ -253,6 +259,7 @@ impl<'a> Rehearsal<'a> {
         StackKey::new(self.prefix, &stack.stack, &stack.region)
     }
 
+    /// Returns the planner's dependencies with a clock that shows `now`, or the present if that time is over.
     pub(super) fn deps(&self, now: Millis) -> PlannerDeps {
         Forecaster { services: self.services, guardrails: self.guardrails, index: &self.index }.deps_at(now)
     }
@@ -272,13 +279,14 @@ pub(super) fn named<'l>(select: &Select, lists: &[&'l StackRef]) -> Vec<&'l Stac
     pick_lists(&trees, select, 0).0.into_iter().map(|n| lists[n]).collect()
 }
 
-/// Returns whether it still names a list.
+/// Narrows `select` to the exact names of those `lists` that it names. Returns whether it still names a list.
 fn narrow(select: &mut Select, lists: &BTreeSet<StackRef>) -> bool {
     select.stacks = named(select, &lists.iter().collect::<Vec<_>>()).iter().map(|list| list.stack.clone()).collect();
     select.names.clear();
     !select.stacks.is_empty()
 }
 
+/// Returns the fate of each stack in the selection, except those that the sweep does not name.
 fn verdicts(Selection { chosen, excluded, .. }: Selection) -> impl Iterator<Item = (StackRef, RehearsedFate)> {
     let named = excluded.into_iter().filter(|one| one.code != "NotNamed");
     let left = named.map(|one| {

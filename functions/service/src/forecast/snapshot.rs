@@ -35,6 +35,7 @@ impl<'a> Snapshot<'a> {
     }
 }
 
+/// Returns the error with which a snapshot refuses every change.
 fn refused<T>(operation: &'static str, key: &str) -> Result<T, BucketError> {
     Err(BucketErrorKind::Denied.error(operation, key, "Forecast", "a forecast changes nothing"))
 }
@@ -100,7 +101,7 @@ impl Bucket for Snapshot<'_> {
         self.real.default_key().await
     }
 
-    /// No choice depends on an old version.
+    /// Returns no versions. No choice depends on an old version.
     async fn versions_under(&self, _: &str) -> Result<Vec<Version>, BucketError> {
         Ok(Vec::new())
     }

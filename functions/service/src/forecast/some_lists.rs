@@ -37,17 +37,19 @@ impl SomeLists {
         Ok(Listing::new(shown, next))
     }
 
-    /// Takes every object that the forecast reads, and looks for the marks of uses among them.
+    /// Notes whether the object is a mark with an entry that is only for a use. It takes every object that the forecast reads.
     pub(super) fn notice(&self, key: &str, object: &Object) {
         if migrate::mark(key, &object.body).is_ok_and(|mark| mark.holders.iter().any(Holder::is_only_for_use)) {
             self.has_met_a_use.store(true, Ordering::Relaxed);
         }
     }
 
+    /// Says whether the forecast has read a mark of a use, which a hidden list may show to have ended.
     pub(super) fn has_met_a_use(&self) -> bool {
         self.has_met_a_use.load(Ordering::Relaxed)
     }
 
+    /// Returns the longest prefix that the keys of the lists share, or `FOLDER` if there are none.
     fn common_start(&self) -> String {
         let (Some(first), Some(last)) = (self.keys.first(), self.keys.last()) else { return FOLDER.to_owned() };
         first.chars().zip(last.chars()).take_while(|(one, other)| one == other).map(|(one, _)| one).collect()

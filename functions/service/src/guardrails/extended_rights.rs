@@ -13,6 +13,7 @@ use crate::handlers::planner::PlannerDeps;
 /// The tag in which a target role shows its parameter `ExtendedRights`. A role without it has these rights.
 const ROLE_TAG: &str = "ebb:extended-rights";
 
+/// Refuses a run that deletes a resource whose type needs `ExtendedRights`, if its role does not have them.
 pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &PlannerDeps) -> Result<()> {
     let deleted = nodes.iter().filter(|node| node.fate.is_deleted());
     let needing = Vec::from_iter(deleted.filter_map(|node| Some((node, needed_by(&node.row.resource_type)?))));
@@ -55,7 +56,8 @@ pub(crate) async fn foresee(record: &mut RunRecord, graph: &Graph, deps: &Planne
     Ok(())
 }
 
-/// For the plan of a stack in another account. This is only advice, so a role whose tags cannot be read gets none.
+/// Returns advice to update the target role if it is older than this Ebb, but only for the plan of a stack in another account.
+/// This is only advice, so a role whose tags cannot be read gets none.
 pub(crate) async fn advice_for_role(run: &Run, deps: &PlannerDeps) -> Option<String> {
     if !run.dry_run {
         return None;
@@ -71,6 +73,8 @@ pub(crate) async fn usual_seconds(graph: &Graph, run: &Run, deps: &PlannerDeps) 
     CriticalPath::with_late_interfaces(graph, |node| !is_fast && functions.contains(&node.id)).longest().ceil() as u64
 }
 
+/// Says whether the run's role has `ExtendedRights`. A target role has them unless its tag says `false`, also if reading it is
+/// denied.
 async fn are_granted(run: &Run, deps: &PlannerDeps) -> Result<bool> {
     let Some(target) = &run.target else { return Ok(deps.guardrails.extended_rights) };
     let read = || deps.services.accounts.role_tag(target, &run.run_id, ROLE_TAG);

@@ -43,6 +43,8 @@ struct StackProtection {
     no_longer_protected_by: Option<String>,
 }
 
+/// Says what protects each stack of the installation's own bucket and prefix. It also says what protected it with the parameters
+/// `before`, and why the `proposed` ones may miss a stack.
 pub(crate) async fn protected(
     before: Option<&Parameters>,
     proposed: Option<&Parameters>,
@@ -112,6 +114,7 @@ fn by_root(states: &[IndexedState]) -> BTreeMap<StackRef, Vec<&IndexedState>> {
     trees
 }
 
+/// Returns what protects the stack `now`, and which guardrail did so `before` if none does any more.
 fn judge(
     root: &StackRef,
     states: &[&IndexedState],

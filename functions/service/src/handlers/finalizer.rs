@@ -29,6 +29,7 @@ pub struct FinalizerDeps {
     pub guardrails: Option<Guardrails>,
 }
 
+/// Carries out one request to the finalizer: closes a run's locks, ends a run, or writes a notification.
 pub async fn handle(request: FinalizerRequest, deps: &FinalizerDeps) -> Result<Value, Failure> {
     match request {
         FinalizerRequest::Close { run } => write(&close::close(&run, deps).await?),

@@ -32,7 +32,7 @@ impl KeeperDeps {
     }
 }
 
-/// Answers a payload of Lambda.
+/// Checks the protocol number of a payload of Lambda, and answers it. A renewal of another protocol tells the keeper to end.
 pub async fn answer(mut payload: Value, deps: &KeeperDeps) -> Result<Value, Failure> {
     if payload["action"] == "force-unlock" {
         // A person writes this documented request, so it needs no number, and its errors say how to correct it.
@@ -48,6 +48,7 @@ pub async fn answer(mut payload: Value, deps: &KeeperDeps) -> Result<Value, Fail
     }
 }
 
+/// Carries out one request to the lock-keeper, and returns its answer as JSON.
 pub async fn handle(request: KeeperRequest, deps: &KeeperDeps) -> Result<Value, Failure> {
     match request {
         // A redrive continues after the check, and the keeper of the execution has ended.

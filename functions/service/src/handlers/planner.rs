@@ -36,6 +36,7 @@ impl PlannerDeps {
         PlannerDeps { services, guardrails, warm: Mutex::default(), index: Arc::default(), scheduler: None, topics: None }
     }
 
+    /// Returns these dependencies with the clients through which the planner asks Scheduler and SNS.
     #[must_use]
     pub fn asking(self, scheduler: Arc<dyn Scheduler>, topics: Arc<dyn Topics>) -> Self {
         PlannerDeps { scheduler: Some(scheduler), topics: Some(topics), ..self }
@@ -51,6 +52,7 @@ pub fn read(payload: Value) -> Result<PlannerRequest, Failure> {
     lambda::read(if payload["action"] == "protected" { payload } else { lambda::verified(payload)? })
 }
 
+/// Carries out one step of a teardown or a sweep, or lists the protected stacks, and returns the answer as JSON.
 pub async fn handle(request: PlannerRequest, deps: &PlannerDeps) -> Result<Value, Failure> {
     match request {
         PlannerRequest::Check { execution } => write(&Box::pin(check::check(&execution, deps)).await?),

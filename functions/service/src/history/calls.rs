@@ -18,7 +18,8 @@ struct Called {
     stacks: BTreeSet<StackRef>,
 }
 
-/// `runs` has the latest first. A sweep repeats a call every night, and only its latest run gets it.
+/// Replaces each run's calls about leftovers with those that are open today. `runs` has the latest first. A sweep repeats a call
+/// every night, and only its latest run gets it.
 pub async fn renew(runs: &mut [HistoryRun], reach: Reach, deps: &OverviewDeps) {
     let prefix = &deps.guardrails.default_prefix;
     let called = by_place(runs, prefix);
@@ -65,6 +66,7 @@ async fn add_unlisted(runs: &mut [HistoryRun], reach: Reach, deps: &OverviewDeps
     }
 }
 
+/// Groups by place the stacks for whose leftovers the `runs` have called a person.
 fn by_place(runs: &[HistoryRun], default_prefix: &str) -> Vec<Called> {
     let mut all: Vec<Called> = Vec::new();
     for run in runs {
@@ -79,6 +81,7 @@ fn by_place(runs: &[HistoryRun], default_prefix: &str) -> Vec<Called> {
     all
 }
 
+/// Returns the calls that are open today for these stacks, or `None` if their place is out of reach or cannot be read.
 async fn open_today(Called { place, stacks }: &Called, reach: Reach, deps: &OverviewDeps) -> Option<Vec<StuckLeftover>> {
     let other = other_site(place, reach, deps).await;
     let site = other.as_ref().or(own_site(place, deps).await)?;

@@ -23,6 +23,8 @@ pub(crate) struct Latest {
 }
 
 impl Latest {
+    /// Lists the ended executions on the first page of each state machine: failed teardowns, failed sweeps, and all plans of
+    /// teardowns.
     pub(crate) async fn list(deps: &OverviewDeps) -> Result<Latest> {
         let (teardowns, mut sweeps) = tokio::try_join!(ended(Machine::Teardown, deps), ended(Machine::Sweep, deps))?;
         // The execution of a dry run succeeds also if it is refused.
@@ -32,7 +34,7 @@ impl Latest {
         Ok(Latest { teardowns, plans, sweeps })
     }
 
-    /// The runs that may have left one of these `stacks`.
+    /// Reads the latest runs that may have left one of these `stacks`, and returns those that have an `attention`.
     pub(crate) async fn failures(&self, stacks: &[&str], deps: &OverviewDeps) -> Result<Vec<HistoryRun>> {
         if stacks.is_empty() {
             return Ok(Vec::new());
@@ -51,11 +53,12 @@ impl Latest {
     }
 }
 
-/// The command ends the name of an execution with random digits.
+/// Returns the name without its last hyphen and what follows. The command ends the name of an execution with random digits.
 fn without_digits(name: &str) -> &str {
     name.rsplit_once('-').map_or(name, |(start, _)| start)
 }
 
+/// Returns the executions on the machine's first page that have ended, the latest end first.
 async fn ended(machine: Machine, deps: &OverviewDeps) -> Result<Vec<ListedExecution>> {
     let mut listed = deps.machines.page(machine, None).await?.executions;
     listed.retain(|one| one.ended_at.is_some());

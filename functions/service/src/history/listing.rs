@@ -61,6 +61,7 @@ impl<'a> ExecutionListing<'a> {
         Ok(self.waiting.last_key_value().map(|(_, listed)| listed))
     }
 
+    /// Removes and returns the next execution, or `None` at the end of the listing.
     pub(super) async fn take(&mut self) -> Result<Option<ListedExecution>> {
         self.peek().await?;
         Ok(self.waiting.pop_last().map(|(_, listed)| listed))
@@ -71,6 +72,7 @@ impl<'a> ExecutionListing<'a> {
         self.failed_stacks.contains(name.stack)
     }
 
+    /// Returns the execution of the sweep that has started the teardown with this name, if a page so far has listed it.
     pub(super) fn sweep_of(&self, name: &NameInSweep<'_>) -> Option<&ListedExecution> {
         self.sweeps.get(name.sweep_id)
     }
@@ -79,6 +81,7 @@ impl<'a> ExecutionListing<'a> {
         self.plans.contains(&listed.name)
     }
 
+    /// Reads the next page of a source, and queues its executions that lie between `since` and `after`.
     async fn read(&mut self, Source { machine, token, horizon }: Source) -> Result<()> {
         let page = self.deps.machines.page(machine, token.as_deref()).await?;
         // Step Functions sorts a running execution by its start, and another by its end. So an execution on a later page has begun

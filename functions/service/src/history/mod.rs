@@ -99,6 +99,7 @@ pub async fn page(filter: &HistoryFilter, after: Option<&Position>, reach: Reach
     Ok(page)
 }
 
+/// Takes the next executions that matter for the filter, at most `BATCH`. The list is empty at the end of the history.
 async fn next_batch(
     listing: &mut ExecutionListing<'_>,
     filter: &HistoryFilter,
@@ -122,6 +123,7 @@ pub async fn ended(execution: &str, deps: &OverviewDeps) -> Result<Option<Histor
     Ok(known.map(|known| known.run.clone()).filter(|run| run.result.is_some()))
 }
 
+/// Returns what an execution says, from the cache if it is final, or `None` if it is unknown or no run of the history.
 async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Arc<Known>>> {
     if let Some(known) = deps.history.get(&listed.execution) {
         return Ok(Some(known));
@@ -136,6 +138,8 @@ async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Ar
     Ok(Some(known))
 }
 
+/// Asks Step Functions what an execution says, and whether that is final. Returns `None` if it is unknown or no run of the
+/// history.
 async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Option<(Known, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
@@ -167,7 +171,8 @@ async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Op
     Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
 }
 
-/// An objection is no teardown, so the history shows it only if it has failed.
+/// Says whether the execution is an objection that runs or has succeeded. An objection is no teardown, so the history shows it
+/// only if it has failed.
 fn is_no_run(execution: &Execution) -> bool {
     is_objection(&execution.input) && execution.end.as_ref().is_none_or(|end| end.status == "SUCCEEDED")
 }

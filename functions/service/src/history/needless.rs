@@ -21,6 +21,7 @@ pub(super) async fn skip(listing: &mut ExecutionListing<'_>, filter: &HistoryFil
     Ok(())
 }
 
+/// Says whether the history has to read this execution for the filter, mostly by its name and status.
 async fn matters(
     listed: &ListedExecution,
     listing: &ExecutionListing<'_>,

@@ -12,6 +12,7 @@ use crate::schedule::{StoredSchedule, find, lateness};
 /// For so long, Scheduler tries again to start a schedule that `ebb schedule add` has made.
 const RETRIES: Millis = 3_600_000;
 
+/// Returns the runs, each with the schedule that has started it, if no other starter is known.
 pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) -> Vec<HistoryRun> {
     let schedules = match found.iter().any(|known| known.run.started_by.is_none()) {
         true => find(deps).await.unwrap_or_default().schedules,
@@ -24,6 +25,7 @@ pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) ->
     found.iter().map(run).collect()
 }
 
+/// Returns the name of the schedule that has started the run, or `None`. Several with the same input are joined by "or".
 fn name(known: &Known, schedules: &[StoredSchedule]) -> Option<String> {
     if let Some(stamp) = &known.stamp {
         // A person who starts the execution again in the console copies its stamp.

@@ -22,7 +22,8 @@ pub(crate) fn is_about_its_stack(run: &HistoryRun) -> bool {
         && !run.only_leftovers
 }
 
-/// A failure in a bucket that cannot be read stays open.
+/// Updates the attention of each open failure by what its bucket says today. A failure in a bucket that cannot be read stays
+/// open.
 pub(super) async fn close_failures(runs: &mut [HistoryRun], reach: Reach, deps: &OverviewDeps) {
     let mut places: Vec<Place> = Vec::new();
     for place in runs.iter().filter(|run| is_about_its_stack(run)).flat_map(open_places) {
@@ -44,6 +45,7 @@ pub(super) async fn close_failures(runs: &mut [HistoryRun], reach: Reach, deps: 
     }
 }
 
+/// Returns the places of the stacks that the run has left and that still need attention.
 fn open_places(run: &HistoryRun) -> Vec<Place> {
     let places_of_stacks =
         run.stacks.iter().filter(|left| left.attention == Attention::Open).filter_map(|left| left.place.clone());
@@ -51,6 +53,7 @@ fn open_places(run: &HistoryRun) -> Vec<Place> {
     places_of_stacks.chain(own).collect()
 }
 
+/// Updates the attention of the run, and of the stacks that it has left in `place`, by what that place has `today`.
 async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
     if run.is_open()
         && run.place().as_ref() == Some(place)
@@ -72,19 +75,21 @@ async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
     }
 }
 
-/// The view does not know the locks of nested stacks.
+/// Says whether the lock that refused the run may still be there. That of a nested stack always may, because the view does not
+/// know the locks of nested stacks.
 fn is_locked(run: &HistoryRun, today: &Today<'_>) -> bool {
     let locked = run.output.as_ref().and_then(|output| output.locked.as_deref());
     locked.is_some_and(|locked| nesting::is_nested(&locked.stack))
         || run.stack.as_ref().is_some_and(|stack| today.is_locked(stack))
 }
 
+/// Returns the installation's own site if `place` means it and it can be opened.
 pub(super) async fn own_site<'a>(place: &Place, deps: &'a OverviewDeps) -> Option<&'a Site> {
     let prefix = place.prefix.as_deref().unwrap_or(&deps.guardrails.default_prefix);
     deps.location().await.ok().filter(|own| own.lists(place.target.as_ref(), place.bucket.as_deref(), prefix))
 }
 
-/// `None` for the installation's own site, and for a place that is out of reach.
+/// Opens the site of `place`, or returns `None` for the installation's own site, and for a place that is out of reach.
 pub(super) async fn other_site(place: &Place, reach: Reach, deps: &OverviewDeps) -> Option<Site> {
     match (own_site(place, deps).await, reach) {
         (None, Reach::AllAccounts) => Site::open(place, deps).await.ok(),
@@ -92,6 +97,8 @@ pub(super) async fn other_site(place: &Place, reach: Reach, deps: &OverviewDeps)
     }
 }
 
+/// Reads the stacks of the `other` site, or else of the own one if `place` means that. Returns `None` without a site or after an
+/// error.
 async fn today<'a>(place: &Place, other: Option<&'a Site>, deps: &'a OverviewDeps) -> Option<Today<'a>> {
     Today::read(other.or(own_site(place, deps).await)?, deps).await.ok()
 }

@@ -16,7 +16,8 @@ pub(crate) enum Knowledge {
     Pending,
 }
 
-/// Adds the owner, the counts and the report to the end of a stopped teardown.
+/// Adds the owner, the counts and the report to the end of a stopped teardown. Returns `Pending` while its record may still get a
+/// result.
 pub(crate) async fn complete(detail: &mut Detail, started_at: Millis, deps: &OverviewDeps) -> Result<Knowledge> {
     let Subject::Teardown(teardown) = &mut detail.subject else { return Ok(Knowledge::Final) };
     let Some(run) = run_of(&detail.execution, started_at, deps).await? else { return Ok(Knowledge::Final) };

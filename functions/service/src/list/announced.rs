@@ -11,17 +11,20 @@ use crate::progress::MAX_RUNNING;
 use crate::schedule::origin::check_origin;
 use crate::sweep::announced::{Announcement, running_sweeps};
 
+/// Returns the sweeps that run now, at most `MAX_RUNNING`, without dry runs.
 pub async fn sweeps(deps: &OverviewDeps) -> Result<Vec<Sweep>> {
     let listed = deps.machines.list(Machine::Sweep, true, MAX_RUNNING).await?;
     running_sweeps(listed.into_iter().map(|listed| listed.execution).collect(), &deps.services, &deps.guardrails).await
 }
 
-/// The earliest first. A sweep whose notice is over, or that has none, can delete each of its stacks at any moment. So its
-/// time is now.
+/// Returns what the running sweeps have announced in the site, the earliest first. A sweep whose notice is over, or that has
+/// none, can delete each of its stacks at any moment. So its time is now.
 pub(crate) async fn announced(site: &Site, deps: &OverviewDeps) -> Result<Vec<Announcement>> {
     announced_by(sweeps(deps).await?, site, deps).await
 }
 
+/// Returns what these sweeps have announced in the site, except those whose schedule has called them off. A notice that is over,
+/// or missing, ends now.
 pub(crate) async fn announced_by(mut sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) -> Result<Vec<Announcement>> {
     let now = deps.services.clock.now();
     for sweep in &mut sweeps {

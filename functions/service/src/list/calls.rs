@@ -20,6 +20,7 @@ pub async fn open(site: &Site, deps: &OverviewDeps) -> Result<Vec<StuckLeftover>
     open_among(&(&stack_calls | &leftover_calls), site, deps).await
 }
 
+/// Returns the open calls about the leftovers of these stacks.
 pub(crate) async fn open_among(stacks: &BTreeSet<StackRef>, site: &Site, deps: &OverviewDeps) -> Result<Vec<StuckLeftover>> {
     let reads: Vec<_> = stacks.iter().map(|stack| calling_list(stack, site, deps)).collect();
     let lists: Vec<StackList> = try_at_once(reads).await?.into_iter().flatten().collect();
@@ -31,11 +32,13 @@ pub(crate) async fn open_among(stacks: &BTreeSet<StackRef>, site: &Site, deps: &
     Ok(calls)
 }
 
+/// Returns the stacks for whose leftovers the sweeps of one kind have called a person.
 async fn called(site: &Site, by_sweep_of_leftovers: bool) -> Result<BTreeSet<StackRef>> {
     let object = site.bucket.get(&Failures::key_in(&site.prefix, by_sweep_of_leftovers)).await?;
     Ok(object.and_then(|object| Failures::parse(&object.body)).unwrap_or_default().called)
 }
 
+/// Reads the stack's list of leftovers, or returns `None` if it calls no one, or a keep or a guardrail holds the stack.
 async fn calling_list(stack: &StackRef, site: &Site, deps: &OverviewDeps) -> Result<Option<StackList>> {
     let key = StackKey::new(&site.prefix, &stack.stack, &stack.region);
     let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };

@@ -10,7 +10,8 @@ use ebb_render::advice::requests::for_others;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
-/// A run writes its events after the end of its record, so neither answer changes. A run of cdkd has no record.
+/// Returns how a teardown ended, or `None` if it has no readable record with a result, and caches the answer. A run writes its
+/// events after the end of its record, so neither answer changes. A run of cdkd has no record.
 pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &OverviewDeps) -> Result<Option<LastTeardown>> {
     let key = site.key(stack).run_record(run_id);
     let name = format!("{}/{key}", site.bucket.name());
@@ -23,6 +24,7 @@ pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &Ove
     Ok(last)
 }
 
+/// Returns how the teardown with this record ended, or `None` if it has no result yet.
 fn from_record(record: &RunRecord) -> Option<LastTeardown> {
     let ended_at = record.ended.as_ref()?.at;
     let has_begun = record.has_begun() || record.counts().failed > 0;
@@ -39,7 +41,8 @@ fn from_record(record: &RunRecord) -> Option<LastTeardown> {
     })
 }
 
-/// The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
+/// Returns the request as other readers may see it, or `None` unless the advice has to heed the locks of the other stacks that it
+/// names. The role is left out, because it can have an external ID. Whoever lists the stacks has named a role already.
 pub(super) fn request_with_other_locks(request: &Request, output: &RunOutput) -> Option<Request> {
     if !OtherStacks::named_in(request).has_met_lock(output) {
         return None;
@@ -47,6 +50,7 @@ pub(super) fn request_with_other_locks(request: &Request, output: &RunOutput) ->
     Some(Request { target: None, ..for_others(request) })
 }
 
+/// Returns the output without its report, effects and warnings.
 pub(super) fn in_short(output: RunOutput) -> RunOutput {
     RunOutput { report: None, effects: Vec::new(), warnings: Warnings::default(), ..output }
 }

@@ -58,6 +58,7 @@ pub async fn forecast_leftovers(
     Ok(fates.notes)
 }
 
+/// Adds to the timeline what the running sweeps of leftovers have announced in the site.
 async fn announce(running: Result<Vec<Sweep>>, timeline: &mut Timeline<'_>, site: &Site, deps: &OverviewDeps) -> Result<()> {
     for sweep in running?.into_iter().filter(Sweep::is_of_leftovers) {
         for announced in announced_by(vec![sweep.clone()], site, deps).await? {

@@ -123,7 +123,8 @@ pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDe
     Ok(Stacks { account, bucket, prefix, stacks, warnings, notes: fates.notes, stuck: Vec::new(), other_locks, saved_data })
 }
 
-/// An overview is useful without it, so an error becomes one of its `notes`.
+/// Returns the saved data of the site's deployed stacks. An overview is useful without it, so an error becomes one of its
+/// `notes`.
 pub async fn saved_data(site: &Site, notes: &mut Vec<String>, deps: &OverviewDeps) -> Vec<SavedInStack> {
     match Box::pin(ebb_store::saving::in_deployed_stacks(&*site.bucket, &deps.index, &site.prefix)).await {
         Ok(saved) => saved,
@@ -164,6 +165,7 @@ fn shown(name: &str) -> String {
     if text::display(name) == name { name.to_owned() } else { format!("\"{}\"", text::escaped(name)) }
 }
 
+/// Returns all that applies to the stack: it is unreadable, locked, kept, protected, in need of cdkd, or deleted in part.
 fn status(tree: &Tree, stored: &StoredStacks) -> Vec<Standing> {
     let (stack, facts) = (tree.stack_ref(), tree.facts.as_ref());
     let unreadable = facts.map_or_else(Some, |facts| facts.unreadable_nested.as_ref());
@@ -179,6 +181,7 @@ fn status(tree: &Tree, stored: &StoredStacks) -> Vec<Standing> {
     all.into_iter().flatten().collect()
 }
 
+/// Forecasts what the notices and the schedules will do with each stack. With `wanted`, only those fates are reliable.
 async fn fates(
     stored: &StoredStacks,
     wanted: Option<&BTreeSet<Subject>>,
@@ -200,6 +203,7 @@ async fn fates(
     timeline.fates
 }
 
+/// Returns the note for a list whose announcements could not be read.
 fn not_announced(error: &RunError) -> String {
     format!("Ebb cannot tell what the running sweeps have announced: {}", error.message)
 }

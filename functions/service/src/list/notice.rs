@@ -23,6 +23,8 @@ pub(super) struct SinceNotice {
 }
 
 impl SinceNotice {
+    /// Finds the `chosen` stacks that stay for a push or for another stack. Finds none for a sweep of leftovers, or one without a
+    /// notice.
     pub(super) async fn read(
         sweep: &Sweep,
         chosen: &[Chosen],

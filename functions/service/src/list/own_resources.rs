@@ -10,6 +10,7 @@ use ebb_store::{IndexedState, at_once};
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
+/// Returns the stacks that record something that Ebb needs to run, each with that resource as its protection.
 pub(super) async fn among(states: &[IndexedState], site: &Site, deps: &OverviewDeps) -> Vec<(StackRef, Protection)> {
     let own = deps.guardrails.self_protection(site.bucket.name(), site.role.as_deref());
     let search = Search { own, states, site, deps };
@@ -44,7 +45,8 @@ impl<'a> Search<'a> {
         Some((stack, Protection::OwnResource(text::brief(&row.logical_id, 255))))
     }
 
-    /// A plain teardown does not look into a nested stack that its policy retains.
+    /// Returns the parent whose teardown looks into the `nested` stack, or `None` if there is none or it cannot be read. A plain
+    /// teardown does not look into a nested stack that its policy retains.
     async fn parent_that_checks(&self, nested: &IndexedState) -> Option<&'a IndexedState> {
         let (name, logical_id) = nesting::split_nested(&nested.listed.stack)?;
         let parent =

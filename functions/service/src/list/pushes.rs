@@ -88,7 +88,7 @@ impl<'a> Pushes<'a> {
         self.is_too_young(stored, select, chosen_at, tree).await
     }
 
-    /// The same for a sweep that names the stack.
+    /// Says whether a sweep that names the stack would no longer choose it, because a push has made it young.
     pub(super) async fn spare_from_sweep(&self, stored: &StoredStacks, run: &HistoryRun, tree: &Tree) -> bool {
         let Ok(request) = SweepRequest::parse(&run.request.to_string()) else { return false };
         let Ok(sweep) = Sweep::begin(request, &run.execution, run.started_at, &self.deps.guardrails.default_prefix) else {
@@ -103,7 +103,8 @@ impl<'a> Pushes<'a> {
         false
     }
 
-    /// Asks the sweep's own rule, for which a failed push of a needed stack counts, too.
+    /// Says whether a push has made the stack too young for `select` since `chosen_at`. Asks the sweep's own rule, for which a
+    /// failed push of a needed stack counts, too.
     async fn is_too_young(&self, stored: &StoredStacks, select: &Select, chosen_at: Millis, tree: &Tree) -> bool {
         let mut aged = self.aged.lock().await;
         if aged.iter().all(|(known, _)| known != select) {
@@ -119,6 +120,7 @@ impl<'a> Pushes<'a> {
     }
 }
 
+/// Says whether `named` is `stack` or nested in it, in the same region or without one.
 pub(super) fn may_mean(named: &StackRef, stack: &StackRef) -> bool {
     root_of(&named.stack) == stack.stack && (named.region.is_empty() || named.region == stack.region)
 }

@@ -13,8 +13,8 @@ use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 use crate::sweep::announced::Announcement;
 
-/// One for each of the `sweeps` that has chosen something here, with or without a notice. It lacks the stacks that were kept,
-/// protected, pushed or deleted since, and those that stay with them.
+/// Returns an announcement for each of the `sweeps` that has chosen something here, with or without a notice. It lacks the stacks
+/// that were kept, protected, pushed or deleted since, and those that stay with them.
 pub async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) -> Result<Vec<Announcement>> {
     let mut all = announced_by(sweeps, site, deps).await?;
     if all.is_empty() {
@@ -41,7 +41,7 @@ pub async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) 
     Ok(all)
 }
 
-/// `None` if the stack is still kept `at` that time, or if all its leftovers are saved, dismissed or deleted.
+/// Returns the stack, or `None` if it is still kept `at` that time, or if all its leftovers are saved, dismissed or deleted.
 async fn with_unprotected_leftovers(stack: StackRef, at: Millis, site: &Site) -> Result<Option<StackRef>> {
     let key = site.key(&stack);
     if site.bucket.get(&key.kept()).await?.is_some_and(|keep| refuse_kept(&key, &keep.body, at).is_err()) {

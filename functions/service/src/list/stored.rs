@@ -38,6 +38,7 @@ pub(super) struct StoredStacks {
 }
 
 impl StoredStacks {
+    /// Reads the site's states, locks and keeps, and works out which guardrail protects each stack.
     pub(super) async fn read(site: &Site, deps: &OverviewDeps) -> Result<StoredStacks> {
         let (bucket, now) = (&*site.bucket, deps.services.clock.now());
         let (folder, kept_folder) = (format!("{}/", site.prefix), kept_folder(&site.prefix));
@@ -78,6 +79,7 @@ impl StoredStacks {
         self.protections.get(stack)
     }
 
+    /// Returns the stack's lock if it would refuse a teardown.
     pub(super) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
         self.locks.get(stack)
     }
@@ -91,12 +93,14 @@ impl StoredStacks {
         others
     }
 
-    /// The keep that lasts longest.
+    /// Returns the stack's unexpired keep that lasts longest. `Some(None)` is one that cannot be read, which keeps the stack,
+    /// too.
     pub(super) fn keep(&self, stack: &StackRef) -> Option<&Option<Kept>> {
         self.keeps.get(stack)
     }
 
-    /// When a push has last written its events. One that still has the lock has no end yet.
+    /// Returns when a push has last written its events, or 0 if they are not listed. One that still has the lock has no end yet,
+    /// and gets `Millis::MAX`.
     pub(super) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
         if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
             return Millis::MAX;
@@ -121,10 +125,12 @@ impl StoredStacks {
     }
 }
 
+/// Returns the outermost stack of a state. Its region is empty if the state has none.
 pub fn root(state: &IndexedState) -> StackRef {
     StackRef { stack: root_of(&state.listed.stack).to_owned(), region: state.listed.region.clone().unwrap_or_default() }
 }
 
+/// Returns the guardrail that refuses a plain teardown, for each stack that has one.
 fn protections(states: &[IndexedState], deps: &OverviewDeps) -> BTreeMap<StackRef, Protection> {
     let mut by_root: BTreeMap<StackRef, Vec<(&str, &StateSummary)>> = BTreeMap::new();
     for state in states {
@@ -143,6 +149,7 @@ fn protections(states: &[IndexedState], deps: &OverviewDeps) -> BTreeMap<StackRe
     states.iter().filter_map(judge).collect()
 }
 
+/// Reads these objects at the same time, and returns those that exist by key.
 async fn read_all(site: &Site, keys: Vec<String>) -> Result<BTreeMap<String, Object>> {
     let reads =
         keys.into_iter().map(|key| async move { Ok::<_, RunError>(site.bucket.get(&key).await?.map(|object| (key, object))) });
@@ -175,6 +182,7 @@ async fn held_locks(objects: &BTreeMap<String, Object>, site: &Site, deps: &Over
     held
 }
 
+/// Returns the stack if it is listed only for a journal or events, and `None` if it has a state or no region.
 fn without_state(IndexedState { listed, .. }: &IndexedState) -> Option<StackRef> {
     let stack = StackRef { stack: listed.stack.clone(), region: listed.region.clone()? };
     (!listed.key.ends_with("/state.json")).then_some(stack)

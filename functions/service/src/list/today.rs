@@ -40,11 +40,13 @@ impl<'a> Today<'a> {
         self.stored.trees.iter().map(Tree::stack_ref)
     }
 
+    /// Says whether the stack, or the outermost stack that contains it, has a lock that would refuse a teardown.
     pub(crate) fn is_locked(&self, stack: &StackAt) -> bool {
         self.has_own_lock(stack) || self.trees_of(stack).any(|tree| self.stored.lock(&tree.stack_ref()).is_some())
     }
 
-    /// A first deployment holds the lock before the stack has a state.
+    /// Says whether this very stack has a lock, also without a state. Returns `false` if it has no region. A first deployment
+    /// holds the lock before the stack has a state.
     fn has_own_lock(&self, stack: &StackAt) -> bool {
         let Some(region) = stack.region.clone() else { return false };
         self.stored.lock(&StackRef { stack: stack.stack.clone(), region }).is_some()
@@ -66,6 +68,8 @@ impl<'a> Today<'a> {
         found
     }
 
+    /// Says what has become of a stack that a sweep has left without a teardown: it is spared, deployed again, settled, or still
+    /// open.
     async fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
         let is_by_age = sweep.chooses_by_age();
         let since = if is_by_age { sweep.started_at } else { sweep.ended_at.unwrap_or(0) };
@@ -133,6 +137,8 @@ impl<'a> Today<'a> {
         at_once(reads).await
     }
 
+    /// Returns the stack's failed teardown that still needs attention, from its records and the `runs`, or `None` if there is
+    /// none.
     async fn open_failure(&self, tree: &Tree, runs: &[HistoryRun]) -> Option<LastTeardown> {
         let mut failures = Vec::from_iter(self.last_with_record(tree).await);
         // A record does not tell a person's stop from a timeout or a crash. Before the first delete, only that difference matters.
@@ -172,7 +178,8 @@ impl<'a> Today<'a> {
         None
     }
 
-    /// If this or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
+    /// Returns the latest of the stack's `failures`, from this one on, whose command has met the lock of another stack. If this
+    /// or a later command has met the lock of another stack, the commands of the `failure` would not wait for that lock.
     fn last_that_met_other_lock<'f>(
         &self,
         failure: &LastTeardown,
@@ -186,6 +193,7 @@ impl<'a> Today<'a> {
         failures.iter().find(|known| known.execution == last.execution)
     }
 
+    /// Says whether a failed teardown still needs attention, or what has ended that, such as a deployment or a keep.
     async fn judge(&self, failure: &LastTeardown, tree: &Tree) -> Attention {
         let is_whole = is_whole(tree);
         // Until the keeper has released the lock, nothing says how far a stopped teardown has come.
@@ -208,6 +216,7 @@ impl<'a> Today<'a> {
         }
     }
 
+    /// Says whether a keep or a guardrail other than `terminationProtection` protects the stack now.
     fn is_held(&self, tree: &Tree) -> bool {
         is_spared(&tree.stack_ref(), &self.stored, self.deps.services.clock.now())
     }
@@ -223,7 +232,8 @@ impl<'a> Today<'a> {
         is_deployed_after(tree, failure.ended_at) && (failure.has_begun || !has_met_lock)
     }
 
-    /// Only a push of the stack itself counts: one command can name the stacks of several previews.
+    /// Says whether a new push of the stack has begun since the failure. Only a push of the stack itself counts: one command can
+    /// name the stacks of several previews.
     async fn is_pushed_since(&self, failure: &LastTeardown, tree: &Tree) -> bool {
         self.pushed_since(failure, tree).await.iter().any(|pushed| may_mean(&tree.stack_ref(), pushed))
     }
@@ -258,23 +268,27 @@ impl<'a> Today<'a> {
         pushed.iter().any(|stack| !may_mean(&own, stack))
     }
 
+    /// Returns the trees that contain this stack, in its region if it names one.
     fn trees_of(&self, stack: &StackAt) -> impl Iterator<Item = &Tree> {
         self.stored.trees.iter().filter(move |tree| has_stack(tree, stack))
     }
 
+    /// Says whether the run is a teardown of a stack in this tree and site, and the state can say what has become of it.
     fn is_run_of(&self, run: &HistoryRun, tree: &Tree) -> bool {
         let Some(stack) = run.stack.as_ref().filter(|stack| has_stack(tree, stack)) else { return false };
         is_about_its_stack(run) && run.place().is_some_and(|place| self.is_at(stack, &place, tree))
     }
 
+    /// Says whether `stack` in `place` means a stack of this tree in this site.
     fn is_at(&self, stack: &StackAt, place: &Place, tree: &Tree) -> bool {
         let prefix = place.prefix.as_deref().unwrap_or(&self.deps.guardrails.default_prefix);
         let bucket = stack.bucket.as_deref().or(place.bucket.as_deref());
         has_stack(tree, stack) && self.site.lists(place.target.as_ref(), bucket, prefix)
     }
 
-    /// Step Functions may not know it any more. A record that cannot be read costs only the details: the state itself says that a
-    /// part is deleted.
+    /// Returns the stack's last teardown since its deployment from its run record, or `None` if it succeeded or has none. Step
+    /// Functions may not know it any more. A record that cannot be read costs only the details: the state itself says that a part
+    /// is deleted.
     async fn last_with_record(&self, tree: &Tree) -> Option<LastTeardown> {
         let (stack, deployed) = (tree.stack_ref(), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(0)));
         let since = Vec::from_iter(
@@ -288,7 +302,8 @@ impl<'a> Today<'a> {
         None
     }
 
-    /// A stopped execution has no output, so the record counts if there is one.
+    /// Returns how this teardown ended, or `None` if the run has no teardown's output or no end. A stopped execution has no
+    /// output, so the record counts if there is one.
     async fn last_teardown_from_execution(&self, run: &HistoryRun, tree: &Tree) -> Option<LastTeardown> {
         let stack = tree.stack_ref();
         if run.result == Some(RunResult::Interrupted)
@@ -327,10 +342,13 @@ impl<'a> Today<'a> {
     }
 }
 
+/// Returns the run's request as other readers may see it, or `None` unless the advice has to heed the locks of the other stacks
+/// that it names.
 fn request_with_other_locks(run: &HistoryRun) -> Option<Request> {
     last_teardown::request_with_other_locks(&run.teardown_request(), run.output.as_deref()?)
 }
 
+/// Returns the stack, followed by the `other_locks` in the request's context.
 fn with_other_locks(stack: StackRef, request_with_other_locks: Option<&Request>) -> Vec<StackRef> {
     let mut stacks = vec![stack];
     if let Some(request) = request_with_other_locks {
@@ -339,14 +357,17 @@ fn with_other_locks(stack: StackRef, request_with_other_locks: Option<&Request>)
     stacks
 }
 
+/// Says whether the stack's state can be read, and no teardown has deleted a part of it.
 fn is_whole(tree: &Tree) -> bool {
     tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed)
 }
 
+/// Says whether the stack is whole, and was last deployed after `time`.
 fn is_deployed_after(tree: &Tree, time: Millis) -> bool {
     tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed && facts.deployed_at > Some(time))
 }
 
+/// Says whether the tree has a state of this stack. A region that is missing on either side matches every region.
 fn has_stack(tree: &Tree, stack: &StackAt) -> bool {
     let is_there = tree.region.is_empty() || stack.region.as_ref().is_none_or(|region| *region == tree.region);
     is_there && tree.written.contains_key(&stack.stack)

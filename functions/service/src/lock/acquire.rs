@@ -13,6 +13,7 @@ use crate::handlers::lock_keeper::KeeperDeps;
 const SHORTEST_WAIT: u64 = 15;
 const LONGEST_WAIT: u64 = 60;
 
+/// Takes all locks of the run or none, and answers whether it may begin, has to wait, or is refused. Fails for a dry run.
 pub(crate) async fn acquire(run: &Run, deps: &KeeperDeps) -> Result<AcquireAnswer, Failure> {
     if run.dry_run {
         return Err(Failure::new(RunResult::Error.name(), "a dry run takes no lock"));

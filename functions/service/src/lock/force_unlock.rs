@@ -16,6 +16,7 @@ const SESSION: &str = "force-unlock";
 /// The region for a stack without state if the function's region is unknown.
 const LAST_RESORT: &str = "us-east-1";
 
+/// Removes the locks of the stack that the request names, whoever holds them. The exit code is 1 if one of them stays.
 pub(crate) async fn force_unlock(request: &ForceUnlockRequest, deps: &KeeperDeps) -> Result<ForceUnlockAnswer, Failure> {
     let bucket = bucket_of(request, deps).await?;
     let mut answer = ForceUnlockAnswer::default();
@@ -77,6 +78,7 @@ async fn keys(request: &ForceUnlockRequest, bucket: &dyn Bucket, deps: &KeeperDe
     Ok(keys)
 }
 
+/// Checks the request's stack, region and role against the guardrails, and opens its state bucket.
 async fn bucket_of(request: &ForceUnlockRequest, deps: &KeeperDeps) -> Result<Arc<dyn Bucket>> {
     // Whether the installation is paused does not matter here.
     deps.guardrails.check_stack(&request.stack)?;

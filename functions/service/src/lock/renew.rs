@@ -10,6 +10,7 @@ use ebb_store::lock::renew_all;
 
 use crate::handlers::lock_keeper::KeeperDeps;
 
+/// Renews the locks of an execution's run, and tells its keeper whether to continue, to settle the run, or to end.
 pub(crate) async fn renew(execution: &str, run: Option<Box<Run>>, deps: &KeeperDeps) -> Result<RenewAnswer, Failure> {
     let (run, running) = match find_run(&deps.services, execution, run).await? {
         Resolution::ExecutionNotFound => return Ok(RenewAnswer::Held),

@@ -18,7 +18,8 @@ use serde_json::Value;
 
 use crate::handlers::finalizer::FinalizerDeps;
 
-/// The notification about an execution. If DescribeExecution does not know the end yet, the state machine tries again.
+/// Returns the notification about an execution, and writes the answer if an event has asked for one. If DescribeExecution does
+/// not know the end yet, the state machine tries again.
 pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &FinalizerDeps) -> Result<Value, Failure> {
     let finished =
         deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::from_execution(execution_arn, ended));
@@ -43,7 +44,7 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     write(&Notification { skips_mail, ..notification })
 }
 
-/// Adds what the output lacks. `None` if it lacks nothing.
+/// Adds to `known` what the output lacks: the owners, and the link to a coming report. `None` if it lacks nothing.
 async fn look_up(notification: &Notification, finished: &Finished, known: Known, deps: &FinalizerDeps) -> Option<Known> {
     if matches!(notification.detail.subject, Subject::Sweep(_)) && finished.may_lack_owners() {
         return Some(Known { owners: owner::sweep_owners(finished, deps).await?, ..known });
@@ -64,13 +65,15 @@ async fn look_up(notification: &Notification, finished: &Finished, known: Known,
     Some(Known { owner: run.stack_owner, coming_report, ..known })
 }
 
-/// The keeper writes a report only for a run that has a record.
+/// Returns the link to the report that the keeper will write, or `None` if Ebb finds no record of the run. The keeper writes a
+/// report only for a run that has a record.
 async fn coming_report(run: &Run, deps: &FinalizerDeps) -> Option<String> {
     let (bucket, key) = (deps.services.accounts.bucket(run).await.ok()?, run.key());
     bucket.get(&key.run_record(&run.run_id)).await.ok()??;
     links::object(&run.execution, &run.bucket_region, &format!("s3://{}/{}", run.bucket, key.report_html(&run.run_id)))
 }
 
+/// Says whether the notification is about a failed teardown of a stack that may exist, and names no owner.
 fn lacks_owner(Notification { detail, .. }: &Notification) -> bool {
     let is_settled = detail.result.succeeds() || matches!(detail.result, RunResult::StackNotFound | RunResult::BucketNotFound);
     !is_settled && matches!(&detail.subject, Subject::Teardown(teardown) if teardown.owner.is_none())
@@ -82,7 +85,8 @@ fn is_only_a_look(teardown: &Finished) -> bool {
         && Request::parse(&teardown.input).is_ok_and(|request| request.dry_run)
 }
 
-/// If that cannot be found out, one mail too many is better than none.
+/// Says whether the sweep that has started this teardown reports it in its own mail, and `false` after an error. If that cannot
+/// be found out, one mail too many is better than none.
 async fn is_in_mail_of_sweep(teardown: &Finished, deps: &FinalizerDeps) -> bool {
     let Some(arn) = teardown.started_by_sweep(&deps.app) else { return false };
     let sweep = deps.services.executions.describe(&arn).await;

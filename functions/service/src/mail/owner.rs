@@ -33,6 +33,7 @@ pub(crate) async fn sweep_owners(finished: &Finished, deps: &FinalizerDeps) -> O
     Some(owners.into_iter().take(MAX_OWNERS).collect())
 }
 
+/// Reads what the sweep has chosen in its location `n`, or returns `None` after any error.
 async fn selection(sweep: &Sweep, n: usize, deps: &FinalizerDeps) -> Option<Selection> {
     let location = sweep.locations.get(n)?;
     let place = Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() };

@@ -9,6 +9,7 @@ use ebb_store::cdkd::{pieces, state_file};
 use super::{Comparison, Neighbourhood};
 
 impl Neighbourhood<'_> {
+    /// Compares a neighbour's state that Ebb cannot parse, by searching its text piece by piece, and warns of that.
     pub(super) async fn streamed(self, claims: &Claims, path: &str, outline: &Outline) -> Result<Comparison> {
         let mut search = Search::for_claims(claims);
         if !pieces::read(self.bucket, path, |piece| search.add(piece.text)).await? {
@@ -27,7 +28,8 @@ impl Neighbourhood<'_> {
         })
     }
 
-    /// Refuses the run, unless `goesWith` names the stack and a request could tear it down.
+    /// Refuses the run for a neighbour that Ebb cannot read. It only warns if access is denied under the run's prefix outside a
+    /// sweep, `goesWith` names the stack, and a request could tear it down.
     pub(super) async fn withheld(self, key: &StackKey, path: &str, why: &RunError) -> Result<Comparison> {
         // A bucket that is only busy gives the state out later. A disabled key counts as denied.
         // A sweep names stacks that it could read, and says nothing about one that is denied since.
@@ -52,6 +54,7 @@ impl Neighbourhood<'_> {
         Ok(Comparison { warning: Some(text::display(&warning)), ..Comparison::default() })
     }
 
+    /// Says whether `key` is a nested stack whose outermost stack a guardrail protects.
     async fn is_in_protected_stack(self, key: &StackKey) -> Result<bool> {
         let root = key.sibling(root_of(&key.stack));
         if root == *key {

@@ -57,6 +57,7 @@ impl Neighbourhood<'_> {
         (key.sibling(root_of(&key.stack)) == self.run.key().sibling(root_of(&self.run.stack))).then_some(key.stack)
     }
 
+    /// Reads the events of the deployments that the journal names, at most `MOST_RUNS`. Missing or denied ones are left out.
     async fn runs_of(self, journal: &Journal) -> Result<Vec<PastRun>> {
         let root = self.run.key().sibling(root_of(&self.run.stack));
         let ids: Vec<&str> = journal.run_ids().filter(|id| is_run_id(id)).take(MOST_RUNS).collect();
@@ -68,7 +69,7 @@ impl Neighbourhood<'_> {
         Ok(runs)
     }
 
-    /// It is an error only if another try can help.
+    /// Reads an object, or returns `None` if it is missing or the bucket refuses it. It is an error only if another try can help.
     async fn if_given(self, path: String) -> Result<Option<Object>> {
         match self.bucket.get(&path).await.map_err(RunError::from) {
             Err(passing) if passing.run_result == RunResult::Error => Err(passing),

@@ -61,6 +61,8 @@ impl Neighbourhood<'_> {
         Ok(try_at_once(looks).await?.into_iter().flatten().collect())
     }
 
+    /// Compares a neighbour's journal with the run. Returns `None` if it cannot be parsed, no longer counts, or neither needs nor
+    /// fills anything of the run.
     async fn see_journal(self, claims: &Claims, stored: &StoredJournal<'_>) -> Result<Option<Seen>> {
         let journal = Journal::parse(&stored.object.body);
         let Some((key, journal)) = from_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
@@ -89,6 +91,7 @@ impl Neighbourhood<'_> {
         }))
     }
 
+    /// Says whether `key` is a nested stack whose outermost stack this run tears down, or has neither state nor journal any more.
     /// The teardown of the outermost stack lists what a nested one had finished, and marks what that needs. The journal outlasts
     /// it and no run could delete it, so it must not count from then on.
     async fn is_listed_by_root(self, key: &StackKey) -> Result<bool> {
@@ -109,7 +112,8 @@ impl Neighbourhood<'_> {
         Ok(true)
     }
 
-    /// A state that Ebb cannot read gets its own answer, and counts as empty here.
+    /// Returns the state of the journal's stack, or an empty one if there is none. A state that Ebb cannot read gets its own
+    /// answer, and counts as empty here.
     async fn state_of_journal(self, key: &StackKey, journal: &Journal) -> Result<Option<StateDoc>> {
         let object = match self.bucket.get(&key.state()).await.map_err(RunError::from) {
             Err(passing) if passing.run_result == RunResult::Error => return Err(passing),

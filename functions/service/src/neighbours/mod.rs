@@ -87,6 +87,8 @@ impl NeighbourFindings {
 }
 
 impl Neighbourhood<'_> {
+    /// Returns the states of the run's neighbours under all prefixes. For a run of leftovers, they include those of its own
+    /// stack.
     pub(crate) async fn states(self) -> Result<AllStates> {
         let Neighbourhood { bucket, index, guardrails, run, .. } = self;
         let key = run.key();
@@ -99,6 +101,7 @@ impl Neighbourhood<'_> {
         })
     }
 
+    /// Reads the lists of leftovers of the whole bucket, and notes which of them cannot be read.
     pub(crate) async fn lists(self) -> Result<AllLists> {
         Ok(AllLists::new(self.index.leftovers.with_unreadable(self.bucket).await?))
     }
@@ -175,11 +178,13 @@ impl Neighbourhood<'_> {
         Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys, states })
     }
 
-    /// Only a run that may write marks needs it.
+    /// Returns the data in a neighbour's state that needs keys of the run, or nothing in a dry run. Only a run that may write
+    /// marks needs it.
     fn data_of(self, claims: &Claims, key: &StackKey, doc: &StateDoc) -> NeighbourData {
         if self.run.dry_run { NeighbourData::default() } else { NeighbourData::from_state(&claims.needable, self.run, key, doc) }
     }
 
+    /// Returns the error for a neighbour under `prefix` that cannot be read, with advice on `IgnorePrefixes` where that may help.
     pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
         let mut run_error = not_known(&format!("others use {}", text::display(&self.run.stack)), why);
         if prefix != self.run.prefix && prefix != self.guardrails.default_prefix && why.run_result != RunResult::Error {
@@ -228,6 +233,7 @@ impl Neighbourhood<'_> {
         Ok(is_named && Box::pin(state_file::tree::goes_with_root(self.bucket, self.run, key)).await?)
     }
 
+    /// Says whether a keep protects the stack, or the outermost stack that contains it.
     pub(crate) async fn is_kept(self, key: &StackKey) -> Result<bool> {
         match check_kept(self.bucket, self.clock, &key.sibling(root_of(&key.stack))).await {
             Err(kept) if kept.run_result == RunResult::Refused => Ok(true),
@@ -235,6 +241,7 @@ impl Neighbourhood<'_> {
         }
     }
 
+    /// Compares one neighbour's state with the run's resources. It fetches a state with a summary only if that may overlap.
     async fn check_state(self, claims: &Claims, key: &StackKey, state: &IndexedState) -> Result<Comparison> {
         let summary = match &state.content {
             Content::Withheld(why) => return self.withheld(key, &state.listed.key, why).await,

@@ -15,11 +15,13 @@ pub(crate) struct Others {
 }
 
 impl Others {
+    /// Returns the states of the neighbours, which only the first successful call reads.
     pub(crate) async fn states(&self, at: Neighbourhood<'_>) -> Result<&AllStates> {
         self.states.get_or_try_init(|| at.states()).await
     }
 
-    /// Ask for the states first: a resource that leaves one meanwhile is in a list by then.
+    /// Returns the lists of leftovers of the whole bucket, which only the first successful call reads. Ask for the states first:
+    /// a resource that leaves one meanwhile is in a list by then.
     pub(crate) async fn lists(&self, at: Neighbourhood<'_>) -> Result<&AllLists> {
         self.lists.get_or_try_init(|| at.lists()).await
     }

@@ -20,6 +20,7 @@ impl<T: Clone> Cache<T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
     }
 
+    /// Stores a value, after it has dropped all entries if the cache is full.
     pub(crate) fn insert(&self, key: &str, value: T) {
         let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if entries.len() >= MAX_ENTRIES {

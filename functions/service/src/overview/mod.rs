@@ -54,11 +54,12 @@ impl OverviewDeps {
         }
     }
 
-    /// Without a scheduler, no schedule is known.
+    /// Returns these dependencies with a scheduler. Without a scheduler, no schedule is known.
     pub fn with_scheduler(self, scheduler: Arc<dyn Scheduler>) -> Self {
         OverviewDeps { scheduler: Some(scheduler), ..self }
     }
 
+    /// Returns the reader that says which leftovers under `prefix` no state records again.
     pub fn still_left<'a>(&'a self, bucket: &'a dyn ebb_model::Bucket, prefix: &'a str) -> StillLeft<'a> {
         StillLeft { bucket, index: &self.index, prefix, ignored: &self.guardrails.ignored_prefixes }
     }
@@ -68,7 +69,7 @@ impl OverviewDeps {
         self.location.get_or_try_init(|| Site::own(self)).await
     }
 
-    /// `None` for an installation that serves only other accounts.
+    /// Returns the installation's own site, or `None` for an installation that serves only other accounts.
     pub async fn location_if_any(&self) -> Result<Option<&Site>> {
         site::unless_hub(self.location().await, &Place::default(), self)
     }

@@ -12,7 +12,8 @@ use crate::overview::OverviewDeps;
 pub const NO_BUCKET: &str =
     "Ebb's own account has no state bucket of cdkd. With --account, `ebb list` and `ebb leftovers` show the other accounts";
 
-/// `None` if `opened` says only that an installation for other accounts has no bucket of its own.
+/// Passes `opened` on, but returns `None` if its error says only that an installation for other accounts has no bucket of its
+/// own.
 pub fn unless_hub<T>(opened: Result<T>, place: &Place, deps: &OverviewDeps) -> Result<Option<T>> {
     match opened {
         Err(error) if is_only_for_others(&error, place, &deps.guardrails) => Ok(None),
@@ -51,7 +52,7 @@ impl Site {
         Ok(Site::from_open_place(&Place::default(), open, deps))
     }
 
-    /// It can be in another account, so only the function for questions may call this.
+    /// Opens the site that `place` names. It can be in another account, so only the function for questions may call this.
     pub async fn open(place: &Place, deps: &OverviewDeps) -> Result<Site> {
         Ok(Site::from_open_place(place, OpenPlace::open(place, None, "query", &deps.services, &deps.guardrails).await?, deps))
     }
@@ -82,11 +83,13 @@ impl Site {
         StackKey::new(&self.prefix, &stack.stack, &stack.region)
     }
 
-    /// Such a teardown does not know of a choice that came after its plan.
+    /// Says whether a running teardown holds the stack's lock. Such a teardown does not know of a choice that came after its
+    /// plan.
     pub async fn has_teardown(&self, stack: &StackRef, now: Millis) -> Result<bool> {
         Ok(self.lock(stack).await?.is_some_and(|lock| Reading::parse(&lock.body).is_of_a_teardown(now, lock.date)))
     }
 
+    /// Reads the object of the stack's lock, expired or not, or returns `None` if there is none.
     pub async fn lock(&self, stack: &StackRef) -> Result<Option<Object>> {
         self.bucket.get(&self.key(stack).lock()).await.map_err(RunError::from)
     }

@@ -81,7 +81,7 @@ impl PushReader<'_> {
     }
 }
 
-/// Tries again if the bucket does not answer.
+/// Returns the stack's last push `after` this time, if there is one. Tries again if the bucket does not answer.
 async fn last_push(at: Neighbourhood<'_>, files: &RunFiles, stack: StackRef, after: Millis) -> Option<Push> {
     let read = || at.index.runs.last_push(at.bucket, files, &stack, after);
     let is_transient =

@@ -16,6 +16,8 @@ use ebb_store::marks;
 
 const ID_LENGTH: usize = 12;
 
+/// Adds to `ways` what only `ebb restore` needs: what is saved and listed, when the stack was torn down, and what comes back
+/// empty.
 pub(super) async fn add_facts(
     ways: &mut WaysBack,
     life: &LastLife<'_>,
@@ -52,7 +54,7 @@ pub(super) async fn add_facts(
     Ok(())
 }
 
-/// Without the orphans, which no restore brings back.
+/// Returns the retained data and the copies in the list, without the orphans, which no restore brings back.
 fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> Vec<ListedData> {
     let mut listed = Vec::new();
     for entry in &list.entries {
@@ -73,6 +75,7 @@ fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> 
     listed
 }
 
+/// Returns a digest of the choices in each mark of the stack's data, by `id_of` the mark. Marks without a choice are left out.
 async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
     let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| MarkPaths::in_run(run).resource(node)));
     marks.extend(
@@ -86,7 +89,8 @@ async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) 
     Ok(savings)
 }
 
-/// A resource has the same mark before and after its import, so the mark's path identifies it.
+/// Returns a short ID for a resource: the start of the digest of its mark's path. A resource has the same mark before and after
+/// its import, so the mark's path identifies it.
 fn id_of(mark: &str) -> String {
     text::digest(mark.as_bytes()).chars().take(ID_LENGTH).collect()
 }

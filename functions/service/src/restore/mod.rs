@@ -30,7 +30,8 @@ use crate::neighbours::Neighbourhood;
 use crate::survey::only_leftovers::{Around, first_record, survey_of};
 
 impl Forecaster<'_> {
-    /// `run` says where the stack is. `left` are those entries of its `list` that no state records.
+    /// Works out how a deleted stack can be deployed again, with its data or without it, and what is in the way. `run` says where
+    /// the stack is. `left` are those entries of its `list` that no state records.
     pub async fn ways_back(
         &self,
         bucket: &dyn Bucket,
@@ -98,7 +99,8 @@ impl Forecaster<'_> {
     }
 }
 
-/// An undo ends all choices for its resource. The first step still saves such data, because the choice may be for a namesake.
+/// Takes out of the way's `undo` the data that someone may have saved before. An undo ends all choices for its resource. The
+/// first step still saves such data, because the choice may be for a namesake.
 async fn spare_earlier_choices(way: &mut WithData, bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<()> {
     for entry in left.iter().filter(|entry| entry.is_data_for_choices()) {
         if way.undo.contains(&entry.physical_id) && may_be_chosen(bucket, &run.key(), entry).await? {
@@ -109,6 +111,7 @@ async fn spare_earlier_choices(way: &mut WithData, bucket: &dyn Bucket, run: &Ru
     Ok(())
 }
 
+/// Reads what has happened since the teardown: the stack's present states, and the events of its deployments.
 async fn read_since(bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<Since> {
     let mut since = Since::default();
     for key in lock::tree(bucket, run).await? {
@@ -155,7 +158,8 @@ struct Tried {
 }
 
 impl Freeing<'_> {
-    /// The error is that of a guardrail or a keep.
+    /// Finds the request that deletes the leftovers in the way of a deployment, or the obstacles if one of them would stay. The
+    /// error is that of a guardrail or a keep.
     async fn find(&self, at: Neighbourhood<'_>) -> Result<WithoutData> {
         let (around, state_key) =
             tokio::try_join!(Around::without_lists(at), check_stack(at.bucket, at.clock, at.run, at.guardrails))?;
@@ -215,6 +219,7 @@ impl Freeing<'_> {
         Ok(OnlyLeftovers::Before(latest + 1))
     }
 
+    /// Works out what the run of `at` would do with each leftover, without asking AWS. Fails if a guardrail refuses it.
     async fn attempt(&self, at: Neighbourhood<'_>, around: &Around, state_key: Option<&str>) -> Result<Tried> {
         at.guardrails.check_run(at.run, &at.run.stack)?;
         at.guardrails.check_options(&at.run.stack, &at.run.options)?;
@@ -240,11 +245,13 @@ impl Freeing<'_> {
         Ok(Tried { fates: leftover_fates(record, &graph), to_confirm, protected })
     }
 
-    /// What is only needed today counts, too, because the need can end before someone starts the request.
+    /// Returns the leftovers that the request may delete. What is only needed today counts, too, because the need can end before
+    /// someone starts the request.
     fn may_delete(&self, fates: &LeftoverFates) -> impl Iterator<Item = &Entry> {
         self.left.iter().filter(|entry| fates.get(&entry.key()).is_some_and(|fate| !matches!(fate, LeftoverFate::Stays { .. })))
     }
 
+    /// Returns the names of what the request may delete, for people. Copies and log groups are counted.
     fn deletes(&self, fates: &LeftoverFates) -> Vec<String> {
         let mut copies: BTreeMap<(Sort, String), usize> = BTreeMap::new();
         let mut logs = 0;
@@ -263,14 +270,16 @@ impl Freeing<'_> {
     }
 }
 
-/// A global table has it in each of its replicas. For a user pool, its value is `ACTIVE`.
+/// Says whether the properties switch deletion protection on. A global table has it in each of its replicas. For a user pool, its
+/// value is `ACTIVE`.
 fn has_protection(properties: &Map<String, Value>) -> bool {
     let is_on = |value: &Value| *value == true || *value == "true" || *value == "ACTIVE";
     let mut replicas = properties.get("Replicas").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
     properties.iter().any(|(name, value)| name.starts_with("DeletionProtection") && is_on(value)) || replicas.any(has_protection)
 }
 
-/// Also for what a check in AWS has refused last time, such as a table with deletion protection.
+/// Returns why the entry would stay, or `None` if nothing speaks against its delete. What a check in AWS has refused last time
+/// stays, too, such as a table with deletion protection.
 fn why_it_stays<'a>(entry: &'a Entry, fates: &'a LeftoverFates) -> Option<&'a str> {
     match fates.get(&entry.key())? {
         LeftoverFate::Needed { why } | LeftoverFate::Stays { why } => Some(why),

@@ -49,7 +49,7 @@ async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap
     Ok(needed)
 }
 
-/// `user` is `prefix/stack/region`.
+/// Says whether `user` is the run's stack or nested in it. `user` is `prefix/stack/region`.
 fn is_own_state(user: &str, at: Neighbourhood<'_>) -> bool {
     let stack =
         user.strip_prefix(&format!("{}/", at.run.prefix)).and_then(|rest| rest.strip_suffix(&format!("/{}", at.run.region)));

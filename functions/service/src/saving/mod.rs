@@ -13,6 +13,7 @@ use crate::handlers::lock_keeper::KeeperDeps;
 
 const SESSION: &str = "retain";
 
+/// Saves the data that the request names. It saves nothing in a dry run, or if a name is wrong, and the answer says so.
 pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result<RetainAnswer> {
     let region = request.region.as_deref();
     request.place.check_stack(&request.stack, region)?;
@@ -37,7 +38,8 @@ pub(crate) async fn retain(request: &RetainRequest, deps: &KeeperDeps) -> Result
     Ok(RetainAnswer { region: Some(run.region), saving })
 }
 
-/// A typing error is an answer. As an error of the function, it would raise an alarm.
+/// Turns an error about a wrong name into an answer that saves nothing, and passes any other error on. A typing error is an
+/// answer. As an error of the function, it would raise an alarm.
 fn answer_to_wrong_name(error: RunError) -> Result<Saving> {
     match error.run_result {
         RunResult::StackNotFound | RunResult::InvalidRequest => Ok(Saving::impossible(&error.message)),

@@ -7,6 +7,7 @@ use ebb_store::saving;
 
 use crate::handlers::lock_keeper::KeeperDeps;
 
+/// Ends the saving of the data that the request names, unless a guardrail forbids that or a name is wrong.
 pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<UndoAnswer> {
     let region = request.region.as_deref();
     request.place.check_stack(&request.stack, region)?;
@@ -27,6 +28,7 @@ pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<Und
     }
 }
 
+/// Finds the stack's region, asks the saver to undo the choices for the run's `retain_resources`, and logs those that end.
 async fn undo_in(bucket: &dyn Bucket, run: &Run, agreed: Option<&str>, deps: &KeeperDeps) -> Result<UndoAnswer> {
     let run = saving::with_region(bucket, run).await?;
     let answer = deps.saver(bucket).undo(&run, agreed).await?;

@@ -32,7 +32,8 @@ pub(crate) struct Fates {
 }
 
 impl Fates {
-    /// The earliest deletion counts, then a problem, then a doubt. Only what all schedules leave for good stays.
+    /// Returns what happens next to the subject, over all schedules. The earliest deletion counts, then a problem, then a doubt.
+    /// Only what all schedules leave for good stays.
     pub(crate) fn next_for(&self, subject: &Subject) -> Next {
         if self.undecided.contains(subject) {
             return Next::Unknown;
@@ -60,17 +61,20 @@ impl Fates {
         self.nested.iter().any(|nested| nesting::is_within(nested, stack))
     }
 
+    /// Notes that the schedule's teardown `at` this time may delete the subject. Only the first such time is remembered.
     pub(super) fn may_delete(&mut self, subject: Subject, schedule: &str, at: Millis) {
         self.risks.entry(subject).or_insert(at);
         self.note_once(schedule);
     }
 
+    /// Says whether a scheduled teardown may delete something that a sweep would leave.
     pub(super) fn has_risks(&self) -> bool {
         !self.risks.is_empty()
     }
 
-    /// `with_most` are the fates if every risk comes true. A subject can go earlier there, because what it waits for is gone. It can
-    /// also go later, because another one takes its place within a limit.
+    /// Marks as undecided each subject that has another date in `with_most`, unless its delete is announced. `with_most` are the
+    /// fates if every risk comes true. A subject can go earlier there, because what it waits for is gone. It can also go later,
+    /// because another one takes its place within a limit.
     pub(super) fn compare(&mut self, with_most: Fates) {
         for subject in self.deletions.keys().chain(with_most.deletions.keys()) {
             let (own, other) = (self.deletions.get(subject), with_most.deletions.get(subject));
@@ -86,11 +90,13 @@ impl Fates {
         }
     }
 
+    /// Notes that the schedule may tear down this nested stack without its parent.
     pub(super) fn may_delete_nested(&mut self, stack: &str, schedule: &str) {
         self.nested.insert(stack.to_owned());
         self.note_once(schedule);
     }
 
+    /// Adds the note that the schedule may delete more than Ebb can forecast, unless it is there already.
     fn note_once(&mut self, schedule: &str) {
         let note = format!("the schedule {schedule} {MAY_DELETE_MORE}");
         if !self.notes.contains(&note) {
@@ -104,11 +110,13 @@ impl Fates {
         self.pushes.get(schedule)?.get(subject).copied()
     }
 
+    /// Remembers from which time the schedule counts the age of each stack.
     pub(super) fn note_pushes(&mut self, schedule: &str, dues: &[Due]) {
         let pushes = dues.iter().filter_map(|due| Some((due.subject.clone(), due.last_push_at?)));
         self.pushes.entry(schedule.to_owned()).or_default().extend(pushes);
     }
 
+    /// Notes why Ebb cannot tell all that will be deleted. A subject without a deletion or a problem is then unknown.
     pub(crate) fn doubt(&mut self, why: String) {
         self.notes.push(why.clone());
         self.doubt = Some(why);
@@ -118,13 +126,15 @@ impl Fates {
         self.deletions.get(subject).and_then(Next::deletes_at).is_some_and(|at| at <= time)
     }
 
+    /// Records a deletion of the subject, unless one is known that is no later.
     pub(super) fn deletes(&mut self, subject: Subject, deletion: Next) {
         if self.deletions.get(&subject).is_none_or(|known| deletion.deletes_at() < known.deletes_at()) {
             self.deletions.insert(subject, deletion);
         }
     }
 
-    /// The reason of a later start replaces an ordinary one, such as that the stack is too young.
+    /// Records why the schedule leaves the subject. The reason of a later start replaces an ordinary one, such as that the stack
+    /// is too young.
     pub(super) fn leaves(&mut self, subject: Subject, schedule: &str, reason: Next) {
         let reasons = self.reasons.entry(subject).or_default();
         if reasons.get(schedule).is_none_or(|known| matches!(known, Next::Stays { is_problem: false, .. })) {
@@ -139,6 +149,7 @@ fn comes_too_late(deletion: &Next, risk: Option<&Millis>) -> bool {
     matches!((deletion, risk), (Next::Scheduled { at, .. }, Some(risk)) if risk < at)
 }
 
+/// Returns the words that say why a schedule leaves something, with the advice for its `problem`.
 pub(super) fn left_because(schedule: &str, why: &str, problem: Option<Problem>) -> String {
     let advice = problem.map_or_else(String::new, |problem| format!(". {}", sentence(problem.advice())));
     format!("the schedule {schedule} leaves it, because {why}{advice}")

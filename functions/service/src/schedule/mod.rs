@@ -51,10 +51,12 @@ pub async fn list(deps: &OverviewDeps) -> Result<Schedules> {
     Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect(), sweeps })
 }
 
+/// Fails if the schedule's start `at` this time would be refused. It looks only at the locations without a target role.
 async fn refusal(at: Millis, stored: &StoredSchedule, deps: &OverviewDeps) -> Result<()> {
     Start::at(at, &stored.definition, deps)?.choices(|location| location.target.is_none(), deps).await.map(drop)
 }
 
+/// Returns the schedules that start the installation, or none if there is no scheduler.
 pub(crate) async fn find(deps: &OverviewDeps) -> Result<Found> {
     match &deps.scheduler {
         Some(scheduler) => scheduler.find().await,
@@ -62,7 +64,7 @@ pub(crate) async fn find(deps: &OverviewDeps) -> Result<Found> {
     }
 }
 
-/// `None` if the schedule is disabled, or does not start again.
+/// Returns the time of the schedule's next start, or `None` if it is disabled, or does not start again.
 pub(crate) fn next_start(stored: &StoredSchedule, now: Millis) -> Result<Option<Millis>> {
     if !stored.enabled {
         return Ok(None);

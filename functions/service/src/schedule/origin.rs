@@ -8,7 +8,8 @@ use ebb_store::bucket::retry::retry_transient;
 
 use crate::handlers::planner::PlannerDeps;
 
-/// A stamp names its schedule. An input without one comes from an enabled schedule with the same input, if there is any.
+/// Returns the schedule that has started an execution with this input, or `None`. A stamp names its schedule. An input without
+/// one comes from an enabled schedule with the same input, if there is any.
 pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps) -> Result<Option<StoredSchedule>> {
     let Some(scheduler) = &deps.scheduler else { return Ok(None) };
     let mut found = retry_transient(&*deps.services.clock, || scheduler.find()).await?.schedules;
@@ -21,7 +22,8 @@ pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps
     })
 }
 
-/// `until` is the end of the sweep's notice.
+/// Returns what a sweep remembers of its schedule, to see later whether someone has changed it. `until` is the end of the sweep's
+/// notice.
 pub(crate) fn origin(schedule: &StoredSchedule, until: Millis) -> Origin {
     let is_last_start = schedule.definition.expression.starts_with("at(") || schedule.last.is_some_and(|last| last <= until);
     Origin::new(&schedule.group, &schedule.name, &schedule.definition.input, schedule.deletes_itself && is_last_start)

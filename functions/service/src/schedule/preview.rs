@@ -40,6 +40,7 @@ pub fn check(definition: &Definition, deps: &OverviewDeps) -> Result<Starts> {
     checked(definition, deps).map(|checked| checked.start.starts)
 }
 
+/// Parses a schedule and returns its first start. Fails if it never starts, or if its expression or input is not valid.
 fn checked(definition: &Definition, deps: &OverviewDeps) -> Result<Checked> {
     let invalid = |message: String| RunResult::InvalidRequest.because(message);
     let (when, now) = (When::parse(&definition.expression, &definition.timezone)?, deps.services.clock.now());
@@ -56,6 +57,7 @@ fn checked(definition: &Definition, deps: &OverviewDeps) -> Result<Checked> {
     Ok(Checked { when, at, start })
 }
 
+/// Checks a schedule and says what its first start would choose, as data and as lines for people. It changes nothing.
 pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Preview> {
     let Checked { when, at, start } = checked(definition, deps)?;
     let mut preview = Preview {
@@ -120,6 +122,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     Ok(Preview { lines, ..preview })
 }
 
+/// Returns the warnings about the sweep's terms that match nothing in the locations that were read.
 fn unmatched(sweep: &Sweep, choices: &[Choice]) -> Vec<String> {
     // An account without a bucket has an empty selection of no execution, and says nothing.
     let read = sweep.locations.iter().zip(choices).filter_map(|(location, choice)| {
@@ -143,6 +146,7 @@ async fn open_failures(sweep: &Sweep, choices: &[Choice], deps: &OverviewDeps) -
     at_once(reads).await.into_iter().map(Option::unwrap_or_default).collect()
 }
 
+/// Returns the teardowns in the location that need attention, or `None` if nothing is chosen there or it cannot be read.
 async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], deps: &OverviewDeps) -> Option<Failures> {
     choice.selection.as_ref().ok()?.chosen.first()?;
     let Location { target, bucket, prefix, .. } = location.clone();
@@ -152,7 +156,8 @@ async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], 
     Some(failures.filter_map(|(stack, last)| Some((stack, last?))).collect())
 }
 
-/// `width` is that of the longest name, and `start` the time of the schedule's next start.
+/// Returns the preview's line for a chosen stack, with its owner, its age, the data that it loses and its last teardown. `width`
+/// is that of the longest name, and `start` the time of the schedule's next start.
 fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
     let owner = one.owner.as_ref().map(|owner| format!("owner {owner}"));
     let old = one.last_push_at.or(one.deployed_at).map(|at| format!("{} old by then", age(start.saturating_sub(at))));
@@ -161,7 +166,8 @@ fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
     format!("  {}", text::display(&format!("{:width$}  {}  {}  {}", one.stack, one.region, one.account, facts.join("; "))))
 }
 
-/// `staying` gets a line for each stack that meets the conditions, but is not chosen.
+/// Adds one location's chosen stacks and warnings to the preview. `staying` gets a line for each stack that meets the conditions,
+/// but is not chosen.
 fn add(
     preview: &mut Preview,
     staying: &mut Vec<String>,

@@ -24,7 +24,8 @@ pub(super) struct Start {
 }
 
 impl Start {
-    /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
+    /// Builds the start of a schedule `at` this time from its input, and fails if that is not valid in a schedule. Ages and dates
+    /// are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
     pub(super) fn at(at: Millis, definition: &Definition, deps: &OverviewDeps) -> Result<Start> {
         let starts = definition.starts.unwrap_or_else(|| Starts::from_input(&definition.input));
         let latest = at + lateness(definition);
@@ -66,7 +67,7 @@ impl Start {
         Ok(choices)
     }
 
-    /// A teardown means one stack.
+    /// Fails if the start is a teardown and has chosen its stack in several regions. A teardown means one stack.
     pub(super) fn check_chosen(&self, stacks: usize) -> Result<()> {
         if self.request.is_some() && stacks > 1 {
             return Err(RunResult::InvalidRequest.because("the stack is in several regions: set `region`"));
@@ -74,7 +75,8 @@ impl Start {
         Ok(())
     }
 
-    /// The teardown of a nested stack confirms that stack, and a schedule repeats that.
+    /// Returns a warning if the start may tear down a nested stack, unless it is a dry run. The teardown of a nested stack
+    /// confirms that stack, and a schedule repeats that.
     pub(super) fn warnings_of_confirmations(&self) -> Vec<String> {
         let mut warnings = Vec::new();
         if self.sweep.dry_run {
@@ -120,6 +122,7 @@ pub(crate) fn lateness(definition: &Definition) -> Millis {
     definition.window_minutes.min(1_440) * 60_000 + PRECISION
 }
 
+/// Fails if a schedule's input has a `plan`, because each start has its own stacks.
 fn refuse_plan(input: &str) -> Result<()> {
     let input: serde_json::Value = serde_json::from_str(input).unwrap_or_default();
     if input.get("request").unwrap_or(&input).get("plan").is_none() {

@@ -68,7 +68,8 @@ struct Track<'a> {
 }
 
 impl<'a> Timeline<'a> {
-    /// `objects` are all objects under the site's prefix. With `only`, no other stack seems to have leftovers.
+    /// Begins a timeline in which nothing is announced or rehearsed yet. `objects` are all objects under the site's prefix. With
+    /// `only`, no other stack seems to have leftovers.
     pub(crate) fn new(
         objects: &[ListedObject],
         only: Option<&BTreeSet<StackRef>>,
@@ -90,11 +91,13 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Records that a running sweep deletes the subject when its notice ends.
     pub(crate) fn announce(&mut self, subject: Subject, by: &Announcement) {
         self.delete(subject, by.until, Next::Announced { sweep: text::display(&by.name), at: by.until });
     }
 
-    /// A sweep announces lists. Its runs decide about the entries when the notice ends.
+    /// Records the leftovers that a running sweep will delete, by rehearsing it at the end of its notice. A sweep announces
+    /// lists. Its runs decide about the entries when the notice ends.
     pub(crate) async fn announce_leftovers(&mut self, sweep: &Sweep, announced: &Announcement) -> Result<()> {
         let lists =
             announced.stacks.iter().map(|row| StackRef { stack: row.stack.clone(), region: row.region.clone() }).collect();
@@ -109,7 +112,8 @@ impl<'a> Timeline<'a> {
         Ok(())
     }
 
-    /// Fills [`Self::fates`]. With `wanted`, it ends as soon as these have theirs, and the others are not reliable.
+    /// Rehearses the coming starts of the schedules, and fills [`Self::fates`]. With `wanted`, it ends as soon as these have
+    /// theirs, and the others are not reliable.
     pub(crate) async fn follow(&mut self, schedules: &Result<Found>, subjects: Subjects, wanted: Option<&BTreeSet<Subject>>) {
         let deadline = self.deps.services.clock.now() + MAX_TIME;
         let mut with_most = Timeline {
@@ -128,6 +132,8 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Rehearses the starts of all schedules in the order of time, until none can change anything. An error, or the `deadline`,
+    /// becomes a doubt.
     async fn follow_once(
         &mut self,
         schedules: &Result<Found>,
@@ -182,7 +188,8 @@ impl<'a> Timeline<'a> {
         open.is_empty() || !tracks.iter().any(may_choose)
     }
 
-    /// `None` for a schedule that deletes none of the `subjects` here.
+    /// Returns the track on which the schedule is rehearsed, or `None` if it deletes none of the `subjects` here. A schedule that
+    /// is off, broken or refused gets a note.
     async fn track<'s>(&mut self, stored: &'s StoredSchedule, subjects: Subjects) -> Result<Option<Track<'s>>> {
         let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
         let start = Start::at(now, &stored.definition, self.deps);
@@ -223,6 +230,7 @@ impl<'a> Timeline<'a> {
         Ok(None)
     }
 
+    /// Returns the sweep's locations that mean this site, each with its bucket.
     async fn locate(&self, sweep: &Sweep) -> Result<Vec<Location>> {
         self.rehearsal.locate(sweep, |at| self.site.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).await
     }
@@ -244,6 +252,7 @@ impl<'a> Timeline<'a> {
         super::next_start(track.stored, changes.into_iter().min()?).ok()?
     }
 
+    /// Removes what is torn down before `at`, rehearses the start of track `n` at that time, and records its verdicts.
     async fn rehearse(&mut self, at: Millis, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {
         // A teardown takes time, so a start at the same moment still finds its stack.
         let mut gone: Vec<Subject> = self.leaving.extract_if(.., |(time, _)| *time < at).map(|(_, subject)| subject).collect();
@@ -269,6 +278,7 @@ impl<'a> Timeline<'a> {
         Ok(())
     }
 
+    /// Turns the verdicts of one start into fates and notes, and drops from the track what no later start has to look at.
     fn record(
         &mut self,
         Round { verdicts, refusal: round_refusal, .. }: Round,
@@ -335,22 +345,25 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Records the subject's deletion among the fates, and hides it from the starts after `at`.
     fn delete(&mut self, subject: Subject, at: Millis, deletion: Next) {
         self.remove_at(subject.clone(), at);
         self.fates.deletes(subject, deletion);
     }
 
+    /// Hides the subject from the starts after `at`, without recording a fate.
     fn remove_at(&mut self, subject: Subject, at: Millis) {
         self.teardowns.insert(at);
         self.leaving.push((at, subject));
     }
 
+    /// Notes as a doubt that the schedule could not be rehearsed.
     fn cannot_tell(&mut self, stored: &StoredSchedule, error: &RunError) {
         self.fates.doubt(format!("Ebb cannot tell what the schedule {} deletes: {}", text::display(&stored.name), error.message));
     }
 }
 
-/// For a subject that the start does not choose.
+/// Says what a teardown would do by itself with a subject that the start does not choose.
 fn by_itself(verdict: &RehearsedFate) -> ByItself {
     if let RehearsedFate::Excluded { by_itself, .. } = verdict { *by_itself } else { ByItself::NeedsMore }
 }
@@ -360,6 +373,7 @@ fn boxed<'f>(work: impl Future<Output = ()> + Send + 'f) -> Pin<Box<dyn Future<O
     Box::pin(work)
 }
 
+/// Runs `work`, and fails with advice if it takes longer than `time`.
 async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {
     let too_long = |_| {
         Err(RunResult::Error

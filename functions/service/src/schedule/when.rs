@@ -25,6 +25,7 @@ enum Times {
 }
 
 impl When {
+    /// Parses a `cron(…)`, `rate(…)` or `at(…)` expression of Scheduler. An empty `timezone` means UTC.
     pub(super) fn parse(expression: &str, timezone: &str) -> Result<When> {
         let wrong = |why: &str| invalid(format!("the schedule's expression {} {why}. {FORMS}", text::escaped(expression)));
         let times = match expression.strip_suffix(')').and_then(|rest| rest.split_once('(')) {
@@ -59,7 +60,7 @@ impl When {
         }
     }
 
-    /// `Sun, 31 Jan 2027 at 21:00 UTC (22:00 in Europe/Berlin)`.
+    /// Formats a time in UTC and in the schedule's zone: `Sun, 31 Jan 2027 at 21:00 UTC (22:00 in Europe/Berlin)`.
     pub(super) fn show(&self, at: Millis) -> String {
         let instant = i64::try_from(at).ok().and_then(|at| Timestamp::from_millisecond(at).ok()).unwrap_or(Timestamp::MAX);
         match self.zone.iana_name().filter(|zone| *zone != "UTC") {
@@ -68,13 +69,15 @@ impl When {
         }
     }
 
-    /// Scheduler skips a time that the clocks skip, and starts once at a time that they repeat.
+    /// Converts a time in the schedule's zone to milliseconds, or returns `None` if it does not exist there. Scheduler skips a
+    /// time that the clocks skip, and starts once at a time that they repeat.
     fn instant(&self, time: DateTime) -> Option<Millis> {
         let at = self.zone.to_timestamp(time).ok().filter(|at| self.zone.to_datetime(*at) == time)?;
         at.as_millisecond().try_into().ok()
     }
 }
 
+/// Parses the six fields of Scheduler's `cron(…)`. The error is the rest of a sentence about the expression.
 fn cron(fields: &str) -> Result<Times, String> {
     let [minute, hour, day, month, weekday, year] = fields.split_whitespace().collect::<Vec<&str>>()[..] else {
         return Err("must have six fields: minute, hour, day, month, weekday and year".to_owned());
@@ -92,6 +95,7 @@ fn cron(fields: &str) -> Result<Times, String> {
         .map_err(|error| format!("cannot be read ({})", text::display(&error.to_string())))
 }
 
+/// Parses a rate such as `2 hours` into milliseconds, or returns `None` unless it is a positive number of minutes, hours or days.
 fn period(rate: &str) -> Option<Millis> {
     let [number, unit] = rate.split_whitespace().collect::<Vec<&str>>()[..] else { return None };
     let unit = match unit {

@@ -16,8 +16,8 @@ use ebb_store::{Content, IndexedState, at_once};
 use crate::neighbours::Neighbourhood;
 use crate::survey::Survey;
 
-/// The ties that can order stacks. `states` may include the stack's own. One that the bucket does not give
-/// out is left to the teardown, which it refuses.
+/// Returns the ties of other stacks to the surveyed one that can order stacks. `states` may include the stack's own. One that the
+/// bucket does not give out is left to the teardown, which it refuses.
 pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &AllStates) -> Result<Vec<Tie>> {
     Ok(ordering(at.run, survey, &see_states(at, survey, states).await?))
 }

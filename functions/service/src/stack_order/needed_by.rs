@@ -35,7 +35,7 @@ pub(crate) async fn add(output: Option<&mut Value>, ties: impl Future<Output = R
     Ok(())
 }
 
-/// `None` if the run does not ask for them.
+/// Returns how the stacks of `goesWith` are tied to the run's stack, or `None` unless it is a dry run with `goesWith`.
 pub(crate) async fn ties(run: &Run, deps: &PlannerDeps) -> Result<Option<Ties>> {
     if !run.dry_run || run.goes_with.is_empty() {
         return Ok(None);
@@ -43,6 +43,7 @@ pub(crate) async fn ties(run: &Run, deps: &PlannerDeps) -> Result<Option<Ties>> 
     retry_transient(&*deps.services.clock, || Box::pin(find(run, deps))).await.map(Some)
 }
 
+/// Compares the run's stack with those of `goesWith`: which of them need it, and which share a resource or a folder with it.
 async fn find(run: &Run, deps: &PlannerDeps) -> Result<Ties> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let at = deps.neighbourhood(&*bucket, run);

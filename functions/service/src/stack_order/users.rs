@@ -69,6 +69,7 @@ struct Stacks<'a> {
 }
 
 impl Stacks<'_> {
+    /// Returns the numbers of the trees that use the tree `used` directly. One from which it reads does not count for a tie.
     async fn users_of(&self, used: usize) -> Result<BTreeSet<usize>> {
         let mut users: BTreeSet<usize> = self.reads.iter().filter(|(_, producer)| *producer == used).map(|(n, _)| *n).collect();
         let ties = match retry_transient(self.at.clock, || self.ties(&self.trees[used])).await {
@@ -84,6 +85,7 @@ impl Stacks<'_> {
         Ok(users)
     }
 
+    /// Reads the tree's states and returns the ties of other stacks to it, or none if its state cannot be used.
     async fn ties(&self, tree: &Tree) -> Result<Vec<Tie>> {
         if tree.facts.is_err() {
             return Ok(Vec::new());
@@ -95,7 +97,8 @@ impl Stacks<'_> {
     }
 }
 
-/// `docs` are the states of the run's stack, by name.
+/// Returns the ties of other stacks to the run's stack that can order stacks, and asks no guardrail. `docs` are the states of the
+/// run's stack, by name.
 pub(crate) async fn ties_to_states(at: Neighbourhood<'_>, docs: &[(String, StateDoc)], states: &AllStates) -> Result<Vec<Tie>> {
     let docs: Vec<(&str, &StateDoc)> = docs.iter().map(|(name, doc)| (name.as_str(), doc)).collect();
     let exports = Exports::from_states(docs.iter().copied(), &at.run.region);

@@ -19,7 +19,8 @@ use crate::marks::other_stacks;
 use crate::neighbours::Neighbourhood;
 use crate::survey::only_leftovers::{first_record, survey_of_states};
 
-/// It writes nothing, so a teardown and its plan get the same answer. Without such a mark, it makes no request.
+/// Returns the entries that marks would have if the stack had been readable when other stacks were torn down. It writes nothing,
+/// so a teardown and its plan get the same answer. Without such a mark, it makes no request.
 pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::ListedMarks) -> Result<Unwritten> {
     let (path, mut unwritten) = (MarkPaths::in_run(at.run).unread_stack(&at.run.stack), Unwritten::new());
     if !listed.may_have(&path) {
@@ -39,7 +40,8 @@ pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::ListedMarks) 
     Ok(unwritten)
 }
 
-/// The list can be that of another team, which this role may never read.
+/// Adds a way out to the error if access to a list of leftovers is denied. The list can be that of another team, which this role
+/// may never read.
 fn with_way_out(error: RunError, mark: &str) -> RunError {
     if error.run_result != RunResult::AccessDenied {
         return error;
@@ -48,7 +50,8 @@ fn with_way_out(error: RunError, mark: &str) -> RunError {
     error.run_result.because(format!("{}. These leftovers may need a resource of this stack. {way_out}", error.message))
 }
 
-/// Without options, a run for leftovers retains all that their teardown has retained.
+/// Returns a dry run for all leftovers of this stack, without the options and the named resources of `run`. Without options, a
+/// run for leftovers retains all that their teardown has retained.
 fn look_at_leftovers(StackKey { prefix, stack, region }: StackKey, run: &Run) -> Run {
     Run {
         prefix,

@@ -11,7 +11,7 @@ pub(crate) struct FirstDeployment {
 }
 
 impl FirstDeployment {
-    /// For a stack without a state. `None` unless cdkd holds its lock.
+    /// Returns the deployment that may be running in a stack without a state, or `None` unless cdkd holds an unexpired lock.
     pub(crate) async fn read(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<Option<FirstDeployment>> {
         if let Some(object) = bucket.get(&key.lock()).await?
             && let Reading::Lock(lock) = Reading::parse(&object.body)
@@ -23,6 +23,7 @@ impl FirstDeployment {
         Ok(None)
     }
 
+    /// Returns the refusal that names the lock's holder, and says to start again when the deployment has ended.
     pub(crate) fn refusal(&self, run: &Run) -> RunError {
         let owner = text::brief(&self.lock.owner, 256);
         let why =

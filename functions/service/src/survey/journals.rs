@@ -39,6 +39,8 @@ impl Journals {
         files.keys().filter(|stack| self.with_creates.contains(*stack)).cloned().collect()
     }
 
+    /// Returns warnings about the journals of these stacks that cannot be read, and the doubtful resources that Ebb does not
+    /// delete.
     pub(crate) fn warnings(&self, files: &BTreeMap<String, StateFile>) -> Vec<String> {
         let mut warnings = Vec::new();
         for (stack, file) in files {

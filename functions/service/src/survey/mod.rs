@@ -69,7 +69,7 @@ pub(crate) struct Survey {
 }
 
 impl Survey {
-    /// Of resources that no state records.
+    /// Returns a survey that has only this graph, for resources that no state records.
     pub(crate) fn from_graph(graph: Graph) -> Survey {
         Survey {
             files: BTreeMap::new(),
@@ -130,6 +130,8 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     tree_without(at, guardrails, region_given, &Gone::default()).await
 }
 
+/// Reads and checks the run's states and marks, but not its neighbours, or returns `None` if there is no state. The marks count
+/// as if they did not list what is `gone`.
 async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool, gone: &Gone) -> Result<Option<Survey>> {
     let (states, marks) = tokio::join!(States::read(at, guardrails, region_given), retained::ListedMarks::read(at.bucket));
     let Some(mut states) = states? else { return Ok(None) };
@@ -182,6 +184,7 @@ async fn survey_states(at: Neighbourhood<'_>, states: States, nodes: Vec<Node>) 
     Ok(Survey { files, broken, orphans, exports, inside, unreadable, journals, remains, warnings, ..Survey::from_graph(graph) })
 }
 
+/// Refuses the run if one of the `nodes` is something that Ebb needs to run, such as the state bucket or its `state_key`.
 fn refuse_own(nodes: &[Node], run: &Run, guardrails: &Guardrails, state_key: Option<&str>) -> Result<()> {
     let role = run.target.as_ref().map(|target| target.role_arn.as_str());
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };

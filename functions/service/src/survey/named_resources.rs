@@ -78,7 +78,8 @@ fn is_of_same_resources(earlier: &RunRecord, nodes: &[Node]) -> bool {
     earlier.stacks.contains_key(&earlier.run.stack) && its_nodes.all(|node| earlier.resources.contains_key(&node.id))
 }
 
-/// A run that has accepted the same ID counts, too, because the record of the run that settled it may be old and deleted.
+/// Says whether an earlier teardown has settled the named resource. A run that has accepted the same ID counts, too, because the
+/// record of the run that settled it may be old and deleted.
 fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
     let (run, row) = (&earlier.run, earlier.resources.get(&named.id()));
     match row {
@@ -90,6 +91,7 @@ fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
     }
 }
 
+/// Returns the error for an ID that the stack does not have, with a similar name or else with some that it has.
 fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let shown = |id: &str| text::brief(short_id(&run.stack, id), 200);
     let all = nodes.iter().map(|node| label::Named::new(&node.id, node.row.construct_path.as_deref()));

@@ -11,7 +11,8 @@ use ebb_store::saving::is_saved_stack;
 use super::give_fates;
 use crate::neighbours::Neighbourhood;
 
-/// The IDs of those `nodes` that would stay for a choice. This reads the marks after the fates were given, so it misses none.
+/// Returns the IDs of those `nodes` that would stay for a choice if the request did not confirm them or their saved nested stack.
+/// This reads the marks after the fates were given, so it misses none.
 pub(super) async fn find(at: Neighbourhood<'_>, nodes: &mut [Node], gone: &Gone) -> Result<BTreeSet<String>> {
     let mut ids = BTreeSet::new();
     // A request that names such a stack counts as the confirmation.

@@ -35,7 +35,8 @@ pub(super) struct States {
 }
 
 impl States {
-    /// `None` if the stack has no state.
+    /// Reads the states of the run's stack and its nested stacks, and applies the keeps and guardrails. Returns `None` if the
+    /// stack has no state.
     pub(super) async fn read(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<States>> {
         let Neighbourhood { bucket, run, .. } = at;
         let mut journals = Journals::default();
@@ -63,7 +64,8 @@ impl States {
         Ok(Some(States { files, others, inside, unreadable, broken: broken?, journals, left_on_purpose: spared? }))
     }
 
-    /// The resources and the state of a retained nested stack stay. Afterwards `others` has only the stacks that no parent lists.
+    /// Removes the resources of retained nested stacks from `nodes`, and moves their states from `files` to `inside`. The
+    /// resources and the state of a retained nested stack stay. Afterwards `others` has only the stacks that no parent lists.
     pub(super) fn leave_retained_stacks(&mut self, nodes: &mut Vec<Node>) {
         let staying: Vec<Node> =
             nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
@@ -77,7 +79,8 @@ impl States {
     }
 }
 
-/// The state of the stack that the request names, with the resources of its journal.
+/// Reads the state of the stack that the request names, with the resources of its journal, or returns `None` if it has none.
+/// Refuses, among others, a stack that is kept, newly deployed, in another region, or nested without permission.
 async fn read_root(
     at: Neighbourhood<'_>,
     guardrails: &Guardrails,
@@ -117,12 +120,14 @@ async fn read_root(
     Ok(Some(root))
 }
 
-/// A member of a cycle can need a second teardown with the same request, and its first one has written the state.
+/// Says whether the run is bound to a plan, has `goesWith`, and finds a state that a teardown has trimmed. A member of a cycle
+/// can need a second teardown with the same request, and its first one has written the state.
 fn may_be_second_teardown(run: &Run, root: &StateFile) -> bool {
     run.plan.is_some() && !run.goes_with.is_empty() && root.before_teardown.is_some()
 }
 
-/// A trimmed state remembers its deployment, and every write of cdkd removes that.
+/// Says whether one of the states was deployed later than the request expects, and later than its plan has noted. A trimmed state
+/// remembers its deployment, and every write of cdkd removes that.
 async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, StateFile>) -> Result<bool> {
     let mut newest = None;
     for file in files.values() {
@@ -139,7 +144,8 @@ async fn is_deployed_since_plan(at: Neighbourhood<'_>, files: &BTreeMap<String, 
     Ok(newest > plan.and_then(|plan| plan.deployment).map(|deployment| deployment.at))
 }
 
-/// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.
+/// Returns the `refusal`, or one that advises a teardown of its own if the parent is gone or does not list the nested stack. The
+/// `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.
 async fn refusal_for_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let Some((parent, logical_id)) = nesting::split_nested(&at.run.stack) else { return refusal };
     let why = match state_file::read_only(at.bucket, &at.run.key().sibling(parent)).await {
@@ -236,7 +242,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
     check_size(files).map(|()| broken)
 }
 
-/// Each state has passed this check alone.
+/// Fails if the states are too large together. Each state has passed this check alone.
 fn check_size(files: &BTreeMap<String, StateFile>) -> Result<()> {
     if files.len() > 1 { size::check_together(&Vec::from_iter(files.values().map(|file| &*file.body))) } else { Ok(()) }
 }

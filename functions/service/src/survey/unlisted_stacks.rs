@@ -50,6 +50,7 @@ pub(crate) async fn read(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<S
     Ok(strays)
 }
 
+/// Reads the state of a nested stack that no parent lists, and says whether it is gone, is empty, or stays and why.
 async fn judge(at: Neighbourhood<'_>, key: &StackKey) -> Result<Stray> {
     let read = async {
         let file = state_file::read_accepting(at.bucket, key, at.guardrails.schemas);

@@ -61,6 +61,7 @@ impl Announcement {
         Ok(all)
     }
 
+    /// Reads what the sweep has chosen in this bucket of `account`, or returns `None` if it has no notice.
     async fn read(sweep: &Sweep, account: &str, bucket: &dyn Bucket, prefix: &str) -> Result<Option<Announcement>> {
         let Some(until) = sweep.notice_until else { return Ok(None) };
         let (mut stacks, mut unlisted, mut origin) = (Vec::new(), Vec::new(), None);
@@ -88,17 +89,19 @@ impl Announcement {
         self.names(&tree.stack, &tree.region, &tree.written)
     }
 
-    /// The same for a stack that another sweep has chosen.
+    /// Says whether it has named a stack that another sweep has chosen, with the same times of its states.
     pub fn deletes_chosen(&self, chosen: &Chosen) -> bool {
         self.names(&chosen.stack, &chosen.region, &chosen.written)
     }
 
+    /// Says whether it has named this stack, with the same times at which its states were `written`.
     fn names(&self, stack: &str, region: &str, written: &BTreeMap<String, Option<Millis>>) -> bool {
         self.stacks.iter().any(|row| row.stack == stack && row.region == region && row.written == *written)
     }
 }
 
-/// Stacks refer to each other by their places in the list, which move when those of another location come before them.
+/// Appends `chosen` to `list`, and renumbers their references. Stacks refer to each other by their places in the list, which move
+/// when those of another location come before them.
 fn append(list: &mut Vec<Chosen>, chosen: Vec<Chosen>) {
     let before = list.len();
     for mut one in chosen {

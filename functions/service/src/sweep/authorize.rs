@@ -43,6 +43,8 @@ pub(crate) async fn check(execution_arn: &str, deps: &PlannerDeps) -> Result<Swe
     }
 }
 
+/// Builds the sweep of an execution, and checks it against the guardrails that need no state. A sweep with a notice remembers the
+/// schedule that has started it.
 async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &PlannerDeps) -> Result<Sweep> {
     let request = match SweepRequest::parse(input) {
         Ok(request) => request,
@@ -60,14 +62,15 @@ async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: 
     Ok(Sweep { denied_options: deps.guardrails.denied_options.clone(), origin, ..sweep })
 }
 
-/// The reader of the mail has typed no request, and needs to know where it is.
+/// Adds to the error the command that shows the schedule with this input, if there is one. The reader of the mail has typed no
+/// request, and needs to know where it is.
 async fn naming_its_schedule(invalid: RunError, input: &str, execution_arn: &str, deps: &PlannerDeps) -> RunError {
     let Ok(Some(schedule)) = origin::that_started(input, Starts::Sweep, deps).await else { return invalid };
     let show = Ebb::from_execution(execution_arn, None).write(Verb::ShowSchedule.with_name(schedule.name.as_str()));
     RunError { message: format!("{}. `{show}` prints the command that replaces its schedule", invalid.message), ..invalid }
 }
 
-/// The guardrails that need no state.
+/// Refuses a sweep by the guardrails that need no state, and one with a notice if the installation has no topic.
 pub(crate) fn check_sweep(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
     deps.guardrails.check_start()?;
     deps.guardrails.check_denied_options(&sweep.options)?;
@@ -81,7 +84,8 @@ pub(crate) fn check_sweep(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
     Ok(())
 }
 
-/// A notice that no one gets lets no one object.
+/// Refuses a sweep with a notice unless the result topic is known to have a confirmed subscription. A notice that no one gets
+/// lets no one object.
 async fn check_subscribers(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
     let (Some(_), Some(topics), Some(topic)) = (sweep.notice_until, &deps.topics, &deps.guardrails.result_topic) else {
         return Ok(());
@@ -94,12 +98,14 @@ async fn check_subscribers(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
     Err(Refusal::NoticeUnheard.because(why))
 }
 
+/// Logs the error, and returns the answer that refuses the sweep.
 fn refuse(run_error: &RunError) -> SweepAnswer {
     tracing::warn!(error = %run_error.run_result, cause = %run_error.message, "sweep refused");
     SweepAnswer { next: SweepNext::Refuse, sweep: None, locations: Vec::new(), fail: FailState::new(run_error, Value::Null) }
 }
 
-/// Checks the chosen stacks against the guardrails. The returned sweep contains the buckets that were found.
+/// Checks the chosen stacks against the guardrails, cuts them to the limits, and returns their groups and any announcement. The
+/// returned sweep contains the buckets that were found.
 pub(crate) async fn authorize(request: &SelectedSweep, deps: &PlannerDeps) -> Result<AuthorizeAnswer, Failure> {
     let mut sweep = request.sweep.clone();
     for selected in &request.selected {
@@ -222,6 +228,7 @@ async fn part(
     Ok(Part { groups: selection.groups(), stacks: selection.chosen, earlier })
 }
 
+/// Returns what the `others` have announced in this location of the sweep.
 async fn announced_by(others: &[Sweep], sweep: &Sweep, location: usize, deps: &PlannerDeps) -> Result<Vec<Announcement>> {
     if others.is_empty() {
         return Ok(Vec::new());

@@ -60,6 +60,7 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &PlannerDeps) -> Resul
     }
 }
 
+/// Returns the bucket and the selection of location `n`. It chooses and stores the selection, unless an earlier call has.
 async fn chosen(sweep: &Sweep, n: usize, deps: &PlannerDeps) -> Result<(BucketLocation, Selection)> {
     let location = location_of(sweep, n)?;
     let began = deps.services.clock.now();
@@ -83,6 +84,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &PlannerDeps) -> Result<(BucketLo
     }
 }
 
+/// Finds the account, the state bucket and the bucket's region of a location.
 pub(crate) async fn find(sweep: &Sweep, location: &Location, deps: &PlannerDeps) -> Result<BucketLocation> {
     let (accounts, target) = (&deps.services.accounts, location.target.as_ref());
     let account = accounts.account(target, &sweep.sweep_id).await?;
@@ -110,6 +112,8 @@ pub(crate) struct Examined {
     pub(crate) waiting: Vec<super::leftovers::Turn>,
 }
 
+/// Chooses the stacks of location `n`, or its lists in a sweep of leftovers, and says why the others stay. It does not store the
+/// selection.
 pub(crate) async fn examine(
     sweep: &Sweep,
     n: usize,
@@ -210,7 +214,8 @@ struct LocationListing {
     locked: Vec<StackRef>,
 }
 
-/// Tries again if the bucket cannot return some of the states for the moment.
+/// Lists the objects under the prefix, and reads the states among them. Tries again if the bucket cannot return some of the
+/// states for the moment.
 async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &PlannerDeps) -> Result<LocationListing> {
     let last = Mutex::new(None);
     let list = || async {

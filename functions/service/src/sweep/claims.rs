@@ -69,6 +69,8 @@ impl Candidates<'_> {
         all_states(self.bucket, &self.run(first).key(), is_reported, self.deps).await
     }
 
+    /// Checks each `picked` stack as its teardown would, and finds the stacks that need it, with what the sweep can expect of
+    /// those.
     pub(super) async fn compare(self, picked: &[usize], states: &AllStates) -> Compared {
         let (mut compared, mut tied) = (Compared::default(), Vec::new());
         let checks: Vec<_> = picked.iter().map(|&n| self.check(n, states)).collect();
@@ -89,6 +91,8 @@ impl Candidates<'_> {
         Compared { claims: tied.into_iter().map(claim).collect(), ..compared }
     }
 
+    /// Surveys tree `n`, and returns its forecast, the ties of other stacks to it, and what it would lose, or why it would be
+    /// refused.
     async fn check(self, n: usize, states: &AllStates) -> Result<Checked> {
         let run = self.run(n);
         let survey = self.survey(&run).await?;
@@ -115,7 +119,8 @@ impl Candidates<'_> {
         Ok(Checked { forecast, ties, inside })
     }
 
-    /// Of the other stack of a tie to the tree `on`. `passed` are the picked trees that nothing refuses.
+    /// Says whether the other stack of a tie to the tree `on` is kept, may be chosen now or later, or never will be. `passed` are
+    /// the picked trees that nothing refuses.
     async fn prospect(self, on: usize, tie: &Tie, passed: &BTreeSet<usize>) -> Prospect {
         let other = self.tree_of(tie);
         if other.is_some_and(|n| passed.contains(&n)) {
@@ -139,12 +144,14 @@ impl Candidates<'_> {
         if may_be_chosen { Prospect::Chosen } else { Prospect::Never }
     }
 
+    /// Surveys the run's stack without its neighbours, and fails with `StackNotFound` if it is gone.
     async fn survey(self, run: &Run) -> Result<Survey> {
         let read = || tree(self.deps.neighbourhood(self.bucket, run), &self.deps.guardrails, false);
         let survey = retry_transient(&*self.deps.services.clock, read).await?;
         survey.ok_or_else(|| RunResult::StackNotFound.because("it was deleted while the stacks were chosen"))
     }
 
+    /// Returns the number of the tree of the tie's other stack, or `None` if the location does not have it.
     fn tree_of(self, tie: &Tie) -> Option<usize> {
         if tie.prefix != self.location.prefix {
             return None;
@@ -153,6 +160,7 @@ impl Candidates<'_> {
         self.trees.iter().position(is_meant)
     }
 
+    /// Returns the dry run with which the sweep examines tree `n`.
     fn run(self, n: usize) -> Run {
         run_of(self.sweep, self.location, self.found, &self.trees[n].stack, &self.trees[n].region)
     }
@@ -175,6 +183,7 @@ pub(crate) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported:
     retry_transient(&*deps.services.clock, read).await
 }
 
+/// Returns the short names of the resources that the words of the `ties` mention.
 fn names_in(ties: &[Tie], run: &Run, graph: &Graph, seen: &[Seen]) -> ShortNames {
     if ties.is_empty() {
         return ShortNames::default();

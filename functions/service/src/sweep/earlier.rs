@@ -13,6 +13,7 @@ use ebb_store::{at_once, leftovers};
 
 use super::location_of;
 
+/// Reads the plan that the sweep is bound to, and the failures of earlier sweeps, which count as none if they cannot be read.
 /// Fails if the request's `plan` cannot bind the location.
 pub(super) async fn read(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Earlier> {
     let prefix = &location_of(sweep, location)?.prefix;
@@ -62,7 +63,8 @@ pub(super) async fn write(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn
     }
 }
 
-/// Only its list says that a call has ended. A sweep of stacks does not repeat one, because the stack is gone by the next night.
+/// Removes from `failures.called` the stacks whose list of leftovers no longer calls a person. Only its list says that a call has
+/// ended. A sweep of stacks does not repeat one, because the stack is gone by the next night.
 async fn forget_answered_calls(failures: &mut Failures, selection: &Selection, prefix: &str, bucket: &dyn Bucket) {
     let earlier = failures.called.iter().filter(|stack| selection.stuck.iter().all(|call| call.stack_ref() != **stack));
     let keys: Vec<StackKey> = earlier.map(|stack| StackKey::new(prefix, &stack.stack, &stack.region)).collect();

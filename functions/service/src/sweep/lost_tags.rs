@@ -16,9 +16,9 @@ use ebb_store::{at_once, keys_under, try_at_once};
 use super::claims::Candidates;
 
 impl Candidates<'_> {
-    /// Lets these stacks need attention. `keys` are all objects under the prefix. Returns warnings about the other stacks that
-    /// have only a journal: they never had a state with tags, so the sweep may be meant for them, too. It also warns of a stack
-    /// whose run records it cannot read.
+    /// Marks as needing attention the `excluded` stacks that look untagged, but were tagged for the sweep. `keys` are all objects
+    /// under the prefix. Returns warnings about the other stacks that have only a journal: they never had a state with tags, so
+    /// the sweep may be meant for them, too. It also warns of a stack whose run records it cannot read.
     pub(super) async fn report_lost_tags(
         self,
         keys: &BTreeSet<String>,
@@ -44,6 +44,7 @@ impl Candidates<'_> {
         warnings
     }
 
+    /// Says how a stack that would be due has lost its tags, or returns `None` if nothing shows that it had them.
     async fn lost_tags(self, stack: &Untagged<'_>, keys: &BTreeSet<String>, failures: &Failures) -> Result<Option<LostTags>> {
         // The list of failures outlives the run records, which Ebb deletes with the rest of the history.
         if failures.has_trimmed(stack.tree, &self.location.select) {
@@ -73,6 +74,7 @@ impl Candidates<'_> {
         objects.iter().flatten().map(|object| parse(&object.body)).collect()
     }
 
+    /// Says whether the tags of the stack's remnants make it due. A state that cannot be read is left out.
     async fn is_due_by_remnants(self, stack: &Untagged<'_>, keys: &BTreeSet<String>) -> bool {
         let tree = stack.tree;
         let states = Vec::from_iter(tree.written.keys().map(|state| StackKey::new(&self.location.prefix, state, &tree.region)));
@@ -86,6 +88,7 @@ impl Candidates<'_> {
         stack.is_due_by_remnants(&docs)
     }
 
+    /// Reads a stack's state with the resources of its journal, or returns `None` if it has none.
     async fn with_journal(self, key: &StackKey) -> Result<Option<StateDoc>> {
         let file = state_file::read_accepting(self.bucket, key, self.deps.guardrails.schemas);
         let (file, unfinished) = tokio::try_join!(file, Unfinished::read(self.bucket, key))?;

@@ -31,6 +31,7 @@ pub(crate) use wave::{turn, wave};
 
 use crate::handlers::planner::PlannerDeps;
 
+/// Returns a dry run of this stack in a location, with the sweep's ID, time and options.
 pub(crate) fn run_of(sweep: &Sweep, location: &Location, bucket_location: &BucketLocation, stack: &str, region: &str) -> Run {
     let BucketLocation { account, bucket, bucket_region } = bucket_location.clone();
     let location =
@@ -57,6 +58,7 @@ async fn bucket_of(deps: &PlannerDeps, sweep: &Sweep, location: usize) -> Result
     open(deps, sweep, requested, bucket_location).await
 }
 
+/// Opens the bucket that was `found` for a location, with that location's role.
 pub(crate) async fn open(
     deps: &PlannerDeps,
     sweep: &Sweep,

@@ -22,7 +22,8 @@ use crate::buckets::read_once::ReadOnce;
 use crate::handlers::planner::PlannerDeps;
 use crate::pushes::PushReader;
 
-/// For each of the `rows`, why it waits or is refused. Those that are not `starting` are asked only about their pushes.
+/// Returns for each of the `rows` why it waits (`Some`) or is refused (`Err`), and `None` if nothing new stops it. Those that are
+/// not `starting` are asked only about their pushes.
 pub(super) async fn ask(
     group: &Group,
     rows: &[&GroupRow],

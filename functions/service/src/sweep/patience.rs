@@ -15,6 +15,7 @@ const WHOLE_STEP: Duration = Duration::from_secs(50);
 const ONE_TURN: Duration = Duration::from_secs(20);
 const AT_ONCE: usize = 16;
 
+/// Runs the `work` for an account, and fails with an error that can pass if it takes longer than `limit`.
 pub(super) async fn within<T>(limit: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {
     let late = |_| Err(RunResult::Error.because(format!("the account did not answer within {} seconds", limit.as_secs())));
     tokio::time::timeout(limit, work).await.unwrap_or_else(late)

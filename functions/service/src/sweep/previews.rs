@@ -22,7 +22,8 @@ pub(crate) struct PreviewReader<'a> {
 }
 
 impl PreviewReader<'_> {
-    /// The `trees` need their pushes. It reads nothing for the previews of other stacks than the `asked` ones.
+    /// Groups the `trees` into previews, and notes the keeps and locks that make those of the `asked` stacks wait. The `trees`
+    /// need their pushes. It reads nothing for the previews of other stacks than the `asked` ones.
     pub(crate) async fn read(&self, trees: &[Tree], asked: &[StackRef]) -> Previews {
         let mut previews = Previews::find(trees, self.locked, self.select, self.began);
         let stacks = previews.stacks_with(asked);
@@ -43,6 +44,7 @@ impl PreviewReader<'_> {
         previews
     }
 
+    /// Says whether the stack is kept or someone else holds its lock, or returns `None` if neither is the case.
     async fn use_of(&self, stack: &StackRef, keeps: &Result<Vec<String>>) -> Result<Option<InUse>> {
         let key = StackKey::new(self.prefix, &stack.stack, &stack.region);
         let keeps = keeps.as_ref().map_err(RunError::clone)?;

@@ -52,11 +52,13 @@ impl Problems<'_> {
         self.why_held(tree).await.is_some()
     }
 
+    /// Returns the refusal of the guardrail or keep that protects the stack, or `None` if none is known to.
     pub(crate) async fn why_held(&self, tree: &Tree) -> Option<String> {
         let run_error = self.check_guardrails(tree).await.err()?;
         (run_error.run_result == RunResult::Refused).then_some(run_error.message)
     }
 
+    /// Fails if a guardrail or a keep refuses the stack's teardown. Of a stack without a region, it checks only the name.
     async fn check_guardrails(&self, tree: &Tree) -> Result<()> {
         let (guardrails, clock) = (&self.deps.guardrails, &*self.deps.services.clock);
         guardrails.check_stack(&tree.stack)?;

@@ -34,6 +34,7 @@ pub(crate) async fn summarize(request: &SelectedSweep, deps: &PlannerDeps) -> Re
     Ok(FinishAnswer::new(output.result, output.result.succeeds(), json!(output)))
 }
 
+/// Reads the results of one location, stores its plan or its failures for later sweeps, and writes its reports.
 async fn outcome(sweep: &Sweep, selected: &Selected, deps: &PlannerDeps) -> Result<LocationOutcome> {
     let mut outcome = LocationOutcome { selected: selected.clone(), read: None, reported: false };
     if selected.error.is_some() || selected.without_bucket {
@@ -55,7 +56,8 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &PlannerDeps) -> Resu
     Ok(LocationOutcome { reported: write_reports(sweep, &outcome, bucket, deps).await, ..outcome })
 }
 
-/// Hints that stay are deleted with the old history.
+/// Deletes the hints that the sweep's checks have shared in the location, and only logs a failure. Hints that stay are deleted
+/// with the old history.
 async fn remove_hints(sweep: &Sweep, selected: &Selected, bucket: &dyn Bucket) {
     if selected.chosen == 0 {
         return;
@@ -66,6 +68,7 @@ async fn remove_hints(sweep: &Sweep, selected: &Selected, bucket: &dyn Bucket) {
     }
 }
 
+/// Reads a location's selection, and the records of its groups that have started.
 async fn gathered(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<(Selection, Vec<Group>)> {
     let key = sweep.selection_key(location);
     let selection = retry_transient(clock, || read(bucket, sweep, &key, migrate::selection)).await?;

@@ -26,6 +26,7 @@ use super::{bucket_of, location_of, new_neighbours, read};
 use crate::handlers::planner::PlannerDeps;
 use crate::schedule::origin::check_origin;
 
+/// Records the results of a group's last wave, and returns the stacks to tear down next. A repeated call returns the same ones.
 pub(crate) async fn wave(request: &WaveRequest, deps: &PlannerDeps) -> Result<WaveAnswer, Failure> {
     let WaveRequest { sweep, group, step, results } = request;
     let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, group.location)).await?;
@@ -99,6 +100,8 @@ struct Round {
     free: Vec<usize>,
 }
 
+/// Checks the round's stacks again for changes, keeps, a changed schedule and new neighbours. Returns the group in which the free
+/// ones that pass have started, and the others wait or are refused.
 async fn check_and_start(
     mut group: Group,
     round: Round,
@@ -141,6 +144,7 @@ async fn check_and_start(
     group.start(passed, sweep.dry_run)
 }
 
+/// Fails if the schedule that has started the sweep is disabled, removed or changed. A sweep without an `origin` passes.
 async fn check_schedule(sweep: &Sweep, deps: &PlannerDeps) -> Result<()> {
     let (Some(origin), Some(scheduler)) = (&sweep.origin, &deps.scheduler) else { return Ok(()) };
     retry_transient(&*deps.services.clock, || check_origin(origin, &**scheduler)).await

@@ -24,7 +24,7 @@ use crate::handlers::planner::PlannerDeps;
 use crate::marks::what_stays;
 use crate::survey::run_scope;
 
-/// The state bucket as the run sees it.
+/// Returns the state bucket as the teardowns of the run's `afterPlans` would leave it, or `bucket` itself if there are none.
 pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &PlannerDeps) -> Result<Arc<dyn Bucket>> {
     let mut plans = earlier_plans::read(&*bucket, run).await?;
     if plans.is_empty() {
@@ -39,7 +39,8 @@ pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &PlannerDep
     Ok(Arc::new(overlay))
 }
 
-/// The plans that come after none of the others. Their order matters, because a teardown can pass the marks of an earlier one on.
+/// Removes and returns the plans that come after none of the others. Their order matters, because a teardown can pass the marks
+/// of an earlier one on.
 fn take_first(plans: &mut Vec<RunRecord>) -> Vec<RunRecord> {
     let open: BTreeSet<String> = plans.iter().map(|plan| plan.run.run_id.clone()).collect();
     let is_open = |name: &String| PlanName::parse(name).is_some_and(|name| open.contains(name.id));
@@ -48,6 +49,7 @@ fn take_first(plans: &mut Vec<RunRecord>) -> Vec<RunRecord> {
     if first.is_empty() { std::mem::take(plans) } else { first }
 }
 
+/// Writes into the `overlay` the marks and the states that the teardown of this plan would leave.
 async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &PlannerDeps) -> Result<()> {
     let Some(files) = earlier_plans::states(overlay, &record).await? else { return Ok(()) };
     let clock = &*deps.services.clock;
@@ -73,6 +75,7 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &PlannerDeps)
     Ok(())
 }
 
+/// Removes a stack's state and journal from the `overlay`, and its legacy state if that is the stack's own.
 async fn remove(StateFile { key, .. }: &StateFile, overlay: &Overlay) {
     overlay.remove(&key.state());
     overlay.remove(&key.rollback_journal());

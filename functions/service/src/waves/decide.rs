@@ -76,7 +76,8 @@ impl Planner<'_> {
         !self.run.dry_run && (is_decision || is_old && (rows.any(is_begun) || waves::begins_log_delete(record, next)))
     }
 
-    /// During a pause, a person may have decided to keep the stack.
+    /// Ends the run with an error in its record if the stack is kept now. During a pause, a person may have decided to keep the
+    /// stack.
     async fn judge_kept(&self, record: &mut RunRecord) -> Result<()> {
         match check_kept(self.bucket, &*self.deps.services.clock, &self.run.key()).await {
             Ok(()) => {}
@@ -89,6 +90,8 @@ impl Planner<'_> {
         Ok(())
     }
 
+    /// Checks the neighbours again, and retains in the record what they need now. If they refuse the run, the record gets that
+    /// error.
     async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.

@@ -16,11 +16,13 @@ impl Planner<'_> {
         at_once(checks).await.into_iter().collect()
     }
 
+    /// Fails unless the run holds open locks on these stacks. It skips the run's own stack, and a dry run has no locks.
     pub(super) async fn fence_nested(&self, mut stacks: Vec<StackKey>) -> Result<()> {
         stacks.retain(|key| *key != self.run.key());
         self.fence(stacks).await
     }
 
+    /// Fails with `LockLost` unless the run holds this lock, and it is open.
     async fn check_lock(&self, key: StackKey) -> Result<()> {
         let clock = &*self.deps.services.clock;
         let view = lock::read_fence(self.bucket, clock, &key, self.run).await?;

@@ -54,6 +54,8 @@ const TRY_AGAIN_SECONDS: u64 = 15;
 /// How long the bucket may fail before the run ends with the error, in milliseconds.
 const LONGEST_ERROR: Millis = 10 * 60_000;
 
+/// Plans the next step of a run. After an error that can pass, the answer says to wait, for up to `LONGEST_ERROR`. After any
+/// other, it says to stop.
 pub(crate) async fn plan(request: &PlanRequest, deps: &PlannerDeps) -> Result<PlanAnswer, Failure> {
     let began = deps.services.clock.now();
     let run = &request.run;
@@ -119,6 +121,7 @@ pub(crate) async fn first_of_dry_run(
     Ok(answer)
 }
 
+/// Returns an answer that has only `next` and `step`.
 fn blank(next: PlanNext, step: u64) -> PlanAnswer {
     let fail = FailState::default();
     PlanAnswer {
@@ -134,6 +137,7 @@ fn blank(next: PlanNext, step: u64) -> PlanAnswer {
     }
 }
 
+/// Returns the answer that stops the run with this error.
 fn stop(run_error: &RunError, step: u64, run: &Run) -> PlanAnswer {
     PlanAnswer { fail: run.fail(run_error), ..blank(PlanNext::Stop, step) }
 }
@@ -165,6 +169,7 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
+    /// Applies the results of the last wave, decides the next step, writes it into the record and the states, and returns it.
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         // 1. Read the run record and the locks.
         let StoredRecord { mut record, etag } = match self.read_record_and_locks(request).await? {
@@ -193,7 +198,8 @@ impl Planner<'_> {
         self.carry_out(next, Some(&etag), planned_step, request, files).await
     }
 
-    /// Fails if the run may not continue.
+    /// Reads the run record and the locks, and says how far the run is. A first call also surveys the stack, and ends its
+    /// abandoned teardowns. Fails if the run may not continue.
     async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<RunStage> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
@@ -252,6 +258,7 @@ impl Planner<'_> {
         Ok(None)
     }
 
+    /// Removes from the marks what the first wave has found gone, surveys the stack again, and makes a new first plan.
     async fn begin_again(&self, again: Again<'_>, graph: &Graph, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         stale_marks::remove(self.bucket, &*self.deps.services.clock, again.earlier, graph, again.gone).await?;
         let surveyed = Box::pin(self.survey(again.gone)).await?;
@@ -307,6 +314,7 @@ impl Planner<'_> {
         }
     }
 
+    /// Returns the run's neighbourhood, in the bucket as it would be after the plans that a dry run assumes.
     fn at(&self) -> Neighbourhood<'_> {
         self.deps.neighbourhood(self.assumed, self.run)
     }
@@ -332,6 +340,7 @@ impl Planner<'_> {
         nested.map(|()| Surveyed { survey, earlier_runs })
     }
 
+    /// Makes the first plan and carries it out. If the stack's history takes too long to read, the plan refuses the run.
     async fn begin(
         &self,
         at: Neighbourhood<'_>,
@@ -353,7 +362,8 @@ impl Planner<'_> {
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
     }
 
-    /// Writes the marks and the saved rows, but not the record that it returns.
+    /// Makes the first record and decides its first wave. Writes the marks and the saved rows, but not the record that it
+    /// returns.
     async fn first_plan(
         &self,
         at: Neighbourhood<'_>,
@@ -390,6 +400,8 @@ impl Planner<'_> {
         self.answer_of(&recorded.record, files).map(Some)
     }
 
+    /// Writes the states as the record describes them, and reads the saved rows of its leftovers into `files`. Warnings are only
+    /// logged.
     async fn reconcile(&self, record: &RunRecord, files: &mut Files) -> Result<()> {
         let warnings = reconcile(self.bucket, &*self.deps.services.clock, record, files).await?;
         for warning in warnings {
@@ -427,6 +439,7 @@ fn ended_with(ended: Result<FinishAnswer, Failure>, step: u64) -> Result<PlanAns
     Ok(PlanAnswer { output: Some(output), fail, ..blank(PlanNext::Finish, step) })
 }
 
+/// Returns the error `RunRecordLost`. `why` completes the sentence "the run record …".
 fn lost(why: &str) -> RunError {
     RunResult::RunRecordLost.because(format!("the run record {why}"))
 }

@@ -36,7 +36,8 @@ pub(crate) async fn turn_away(run: &Run, deps: &KeeperDeps) -> Result<Option<Acq
     }
 }
 
-/// What needs no request. It comes first, because the others assume the run's role.
+/// Checks the run against the guardrails that need no request to AWS, and returns the ARN of its execution, which must be a
+/// teardown of this installation. It comes first, because the others assume the run's role.
 fn check_names<'a>(run: &'a Run, guardrails: &Guardrails) -> Result<ExecutionArn<'a>> {
     guardrails.check_run(run, &run.stack)?;
     guardrails.check_options(&run.stack, &run.options)?;
@@ -45,6 +46,7 @@ fn check_names<'a>(run: &'a Run, guardrails: &Guardrails) -> Result<ExecutionArn
     arn.ok_or_else(|| no_teardown("the run's execution is not a teardown of this installation"))
 }
 
+/// Fails unless the execution still runs, has asked for exactly this run, and has a requester that the guardrails allow.
 async fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Execution, deps: &KeeperDeps) -> Result<()> {
     let guardrails = &deps.guardrails;
     if !execution.running {
@@ -58,7 +60,8 @@ async fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Executio
     Box::pin(check_named_resources(request, run, deps)).await
 }
 
-/// The check has turned the names of the request into IDs. They must still mean these resources after a wait for the lock.
+/// Fails if the names in the request's `retainResources` and `confirmResources` no longer mean the IDs in the run. The check has
+/// turned the names of the request into IDs. They must still mean these resources after a wait for the lock.
 async fn check_named_resources(request: Request, run: &Run, deps: &KeeperDeps) -> Result<()> {
     let asked = Run { retain_resources: request.retain_resources, confirm_resources: request.confirm_resources, ..run.clone() };
     if asked == *run {
@@ -73,6 +76,7 @@ async fn check_named_resources(request: Request, run: &Run, deps: &KeeperDeps) -
     ))
 }
 
+/// Says whether the request asks for this teardown. Of the retained and confirmed resources, it compares only the numbers.
 fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
     let bucket = guardrails.bucket(request.bucket.as_deref(), request.target.as_ref());
     !request.dry_run
@@ -89,8 +93,9 @@ fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
         && request.plan == run.plan
 }
 
-/// An execution also runs in the moment before its check refuses it, so that it runs does not prove that the stack is free. The
-/// first plan reads the nested stacks.
+/// Refuses a stack that a keep or a guardrail protects. A teardown whose stack has no state passes. An execution also runs in the
+/// moment before its check refuses it, so that it runs does not prove that the stack is free. The first plan reads the nested
+/// stacks.
 async fn check_state(run: &Run, deps: &KeeperDeps) -> Result<()> {
     let (bucket, key) = (deps.services.accounts.bucket(run).await?, run.key());
     if run.is_of_leftovers() {
@@ -103,6 +108,7 @@ async fn check_state(run: &Run, deps: &KeeperDeps) -> Result<()> {
     deps.guardrails.check_tree(&key.stack_ref(), &[(&run.stack, &state.doc)], run.options.remove_protection)
 }
 
+/// Returns the refusal of a run that no teardown of this installation has asked for.
 fn no_teardown(why: &str) -> RunError {
     Refusal::NotAdmitted.because(format!("{why}, so it gets no lock. Start a teardown with Ebb's state machine"))
 }

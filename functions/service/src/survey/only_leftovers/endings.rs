@@ -15,6 +15,8 @@ use crate::neighbours::NeighbourFindings;
 const VALIDATION_RECORD: &str =
     "its certificate is gone. Ebb leaves a validation record in its zone, and does not list it any more";
 
+/// Notes the entries that leave the list without an answer of AWS: log groups that a deployed stack takes over, nested stacks
+/// without a state, and validation records.
 pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut NeighbourFindings, states: &AllStates) {
     for (id, entry) in &choice.listed.entries {
         if let Some(why) = entry.why_handed_over(run, &found.log_groups)

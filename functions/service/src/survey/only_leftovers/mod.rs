@@ -38,6 +38,7 @@ pub(crate) struct Around {
 }
 
 impl Around {
+    /// Reads the states, the lists of leftovers and the names of the marks of the whole bucket.
     pub(crate) async fn read(at: Neighbourhood<'_>) -> Result<Around> {
         // A teardown writes its marks and its list before it deletes its state, so this order misses nothing.
         let states = at.states().await?;
@@ -47,14 +48,16 @@ impl Around {
         Ok(Around { states, lists, marks })
     }
 
-    /// For advice, which has to cost the same among any number of lists. The run itself reads them.
+    /// Reads the states and the names of the marks, but no lists. It is for advice, which has to cost the same among any number
+    /// of lists. The run itself reads them.
     pub(crate) async fn without_lists(at: Neighbourhood<'_>) -> Result<Around> {
         let (states, marks) = tokio::join!(at.states(), retained::ListedMarks::read(at.bucket));
         Ok(Around { states: states?, lists: AllLists::default(), marks: marks? })
     }
 }
 
-/// `None` if a run would have nothing to do with any entry of the list.
+/// Reads and checks the leftovers of the run's stack, or returns `None` if a run would have nothing to do with any entry of the
+/// list.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone: &Gone) -> Result<Option<Survey>> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
@@ -89,7 +92,8 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     Ok(Some(survey))
 }
 
-/// The reason of an entry advises the option that it lacks. If it would stay with all options, it gets that reason instead.
+/// Corrects the reasons of the entries that lack an option, by trying the run with all options that it may set. The reason of an
+/// entry advises the option that it lacks. If it would stay with all options, it gets that reason instead.
 async fn try_options(
     at: Neighbourhood<'_>,
     choice: &mut ChosenLeftovers,
@@ -161,6 +165,8 @@ pub(crate) async fn survey_of_states(at: Neighbourhood<'_>, list: &List, states:
     judged(at, choice, lives, states).await
 }
 
+/// Decides which entries the run may delete, by the list, the failed pushes and the saved rows, and returns these rows, too.
+/// Fails if the request names something that is no leftover.
 async fn choice_with_rows(
     at: Neighbourhood<'_>,
     list: &List,
@@ -180,6 +186,7 @@ async fn choice_with_rows(
     Ok((choice, lives))
 }
 
+/// Compares the chosen leftovers with the neighbours, notes the entries that leave the list, and returns the survey.
 async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives, states: &AllStates) -> Result<Survey> {
     let graph = graph(&choice.listed, &lives, at.run)?;
     let mut found = at.judge(states, graph.nodes(), &Default::default(), &Inside::new()).await?;
@@ -201,7 +208,7 @@ pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord
     (record, survey.graph)
 }
 
-/// A misspelt ID would spare nothing.
+/// Refuses a name in `retainResources` or `confirmResources` that is no leftover of the stack. A misspelt ID would spare nothing.
 fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
     let entries = || choice.listed.entries.values();
     let retained =
@@ -226,7 +233,8 @@ fn marks_of(run: &Run, choice: &ebb_engine::leftovers::LeftoversOfRun, node: &No
     MarkPaths::in_run(run).all_for(node).into_iter().chain(key_marks).collect()
 }
 
-/// Returns the entries of the marks, by the ID of each leftover.
+/// Reads the marks of the leftovers, and applies to `choice` their entries that have not ended. Returns the entries of the marks,
+/// by the ID of each leftover.
 async fn add_marks(
     at: Neighbourhood<'_>,
     choice: &mut ChosenLeftovers,

@@ -51,6 +51,7 @@ pub(super) struct Going {
 }
 
 impl Going {
+    /// Works out from a first record which of the entries that are still left its run would delete.
     pub(super) fn from_record(mut record: RunRecord, graph: &Graph, listed: &ListOfStack) -> Going {
         let mut at_most = leftovers_that_may_go(record.clone(), graph);
         at_most.retain(|entry| listed.still_left.contains(&entry.key()));
@@ -62,6 +63,7 @@ impl Going {
         Going { at_most, expected, fates }
     }
 
+    /// Says how many entries the run is expected to delete, or whether it has none or only those that AWS has refused.
     pub(super) fn prospect(&self) -> Prospect {
         match self.expected {
             0 if self.at_most.is_empty() => Prospect::Nothing,
@@ -91,7 +93,8 @@ struct Examination<'a> {
 }
 
 impl Lists<'_> {
-    /// The lists `to_check` get a run even if nothing of them can be deleted.
+    /// Forecasts the teardowns of the `picked` lists in their order, as far as the sweep's limits have room. The lists `to_check`
+    /// get a run even if nothing of them can be deleted.
     pub(super) async fn forecast(
         &self,
         all: &[ListOfStack],
@@ -111,7 +114,7 @@ impl Lists<'_> {
         examination.found
     }
 
-    /// The error says why the teardown would be refused.
+    /// Returns what the teardown of a list would delete, and its forecast. The error says why the teardown would be refused.
     async fn outlook(&self, listed: &ListOfStack) -> Result<(Going, Forecast)> {
         let_time_run_out().await;
         let (run, list) = (&self.run(&listed.stack), listed.list.as_ref().map_err(Clone::clone)?);
@@ -133,13 +136,14 @@ impl Lists<'_> {
 }
 
 impl Examination<'_> {
+    /// Returns the place of list `at` in the order in which the sweep takes the lists.
     fn turn(&self, at: usize) -> Turn {
         let stack = self.all[at].stack.clone();
         let key = StackKey::new(&self.lists.location.prefix, &stack.stack, &stack.region).leftovers();
         Turn { rank: self.earlier.rank(&self.trees[at]), key, stack }
     }
 
-    /// `None` if the list is excluded without a forecast.
+    /// Returns list `at` as a candidate for a run, or excludes it without a forecast and returns `None`.
     fn candidate(&mut self, at: usize, is_checked: bool) -> Option<DueList> {
         let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
         let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
@@ -177,7 +181,8 @@ impl Examination<'_> {
         taken
     }
 
-    /// Returns whether the list takes the room that it seemed to need.
+    /// Records the forecast of a list, or why it is refused or excluded. Returns whether the list takes the room that it seemed
+    /// to need.
     fn add(&mut self, DueList { at, asks, entries }: DueList, outlook: Result<(Going, Forecast)>) -> bool {
         let (going, forecast) = match outlook {
             Ok(outlook) => outlook,
@@ -201,6 +206,7 @@ impl Examination<'_> {
     }
 }
 
+/// Returns the exclusion of a list of which nothing can be deleted, or `None` if something can or that is unknown.
 fn why_idle(prospect: Prospect, tree: &Tree) -> Option<Excluded> {
     match prospect {
         Prospect::Nothing => Some(all_needed(tree)),

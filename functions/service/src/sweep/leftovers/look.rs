@@ -43,6 +43,8 @@ struct Seen {
 }
 
 impl Lists<'_> {
+    /// Looks at each list that the sweep names, and updates it in `all` with what was seen. Returns warnings. Fails only if
+    /// another try can help.
     pub(super) async fn look_at_all(&self, all: &mut [ListOfStack]) -> Result<Vec<Warning>> {
         let trees: Vec<Tree> = all.iter().map(ListOfStack::tree).collect();
         let (picked, _) = pick_lists(&trees, &self.location.select, self.sweep.timestamp);
@@ -71,6 +73,8 @@ impl Lists<'_> {
         Ok(warnings)
     }
 
+    /// Works out what a teardown of the list could delete. It writes the marks and its notes into the bucket, if that is
+    /// `writable`.
     async fn look(&self, listed: &ListOfStack) -> Result<Seen> {
         let_time_run_out().await;
         let list = listed.list.as_ref().map_err(Clone::clone)?;

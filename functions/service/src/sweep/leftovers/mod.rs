@@ -88,11 +88,14 @@ pub(crate) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
     tokio::time::timeout(LONGEST_CHOICE.saturating_sub(Duration::from_millis(spent)), choice).await.unwrap_or_else(too_long)
 }
 
-/// A timeout ends only work that waits, and a list whose objects are all in memory never does.
+/// Yields, so that a timeout can end the choice. A timeout ends only work that waits, and a list whose objects are all in memory
+/// never does.
 async fn let_time_run_out() {
     tokio::task::yield_now().await;
 }
 
+/// Chooses the lists of leftovers in location `n`, and finds the entries that need a person. Unless it is a dry run or a preview,
+/// it also writes its notes and marks.
 pub(super) async fn select(
     sweep: &Sweep,
     n: usize,
@@ -170,20 +173,25 @@ pub(super) async fn renew_stuck(sweep: &Sweep, outcome: &mut LocationOutcome, bu
 }
 
 impl ListOfStack {
-    /// AWS deletes a key in its waiting period without Ebb.
+    /// Returns the entries of the list, except those whose deletion is pending. AWS deletes a key in its waiting period without
+    /// Ebb.
     fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.list.iter().flat_map(|list| &list.entries).filter(|entry| entry.kind != Kind::PendingDeletion)
     }
 
-    /// What a dismissed entry needs stays until AWS says that the entry's resource is gone.
+    /// Returns the entries that are still left or are dismissed. What a dismissed entry needs stays until AWS says that the
+    /// entry's resource is gone.
     fn worth_asking(&self) -> impl Iterator<Item = &Entry> {
         self.entries().filter(|entry| entry.dismissed || self.still_left.contains(&entry.key()))
     }
 
+    /// Says whether an entry calls a person, and an answer of AWS could end that without a dismissal.
     fn has_call_that_aws_can_end(&self) -> bool {
         self.worth_asking().any(|entry| entry.stuck().is_some() && !entry.ends_only_by_dismissal())
     }
 
+    /// Returns the list as a tree, by which a sweep picks it as it would a stack. It has only the entries that are worth asking
+    /// about.
     fn tree(&self) -> Tree {
         let entries: Vec<Entry> = self.worth_asking().cloned().collect();
         tree(&self.stack, self.list.as_ref().map(|_| &entries[..]).map_err(RunError::clone))
@@ -191,6 +199,7 @@ impl ListOfStack {
 }
 
 impl Lists<'_> {
+    /// Reads all lists of the location, each with the keys of its open entries that no state records again.
     async fn read(&self) -> Result<Vec<ListOfStack>> {
         let (bucket, deps, prefix) = (self.bucket, self.deps, &self.location.prefix);
         let read = || async {
@@ -224,12 +233,14 @@ impl Lists<'_> {
         Ok(unmatched)
     }
 
-    /// A keep or a guardrail is a choice for all leftovers of its stack.
+    /// Returns the leftovers of the list that need a person, or none if its stack is kept or protected. A keep or a guardrail is
+    /// a choice for all leftovers of its stack.
     async fn stuck(&self, listed: &ListOfStack, tree: &Tree, problems: &Problems<'_>) -> Vec<StuckLeftover> {
         let stuck = StuckLeftover::among(listed.worth_asking(), &self.run(&listed.stack));
         if stuck.is_empty() || problems.is_held(tree).await { Vec::new() } else { stuck }
     }
 
+    /// Returns the dry run with which the sweep examines the leftovers of this stack.
     fn run(&self, stack: &StackRef) -> Run {
         let (options, denied_options) = (self.sweep.options_in(self.n), self.deps.guardrails.denied_options.clone());
         Run { options, denied_options, ..run_of(self.sweep, self.location, self.found, &stack.stack, &stack.region) }
