@@ -11,6 +11,7 @@ use ebb_render::command::{Command, Ebb, InTerminal};
 
 use crate::args::Global;
 
+/// Returns the writer of printed commands, with the global flags that find the same installation.
 pub(crate) fn ebb(global: &Global) -> Ebb {
     let Global { app_name, region, profile, app_account, .. } = global.clone();
     Ebb { name: app_name, region, profile, app_account, ..Ebb::default() }
@@ -21,8 +22,8 @@ pub(crate) fn command(global: &Global, command: Command) -> String {
     ebb(global).write(command)
 }
 
-/// The same for the terminal, where a command has only the flags that it needs. `home` is the account of the installation. The
-/// stacks `in_one_region` have no namesake in another region.
+/// Returns the writer of commands for the terminal, where a command has only the flags that it needs. `home` is the account of
+/// the installation. The stacks `in_one_region` have no namesake in another region.
 pub(crate) fn brief(global: &Global, home: &str, in_one_region: impl IntoIterator<Item = StackRef>) -> Ebb {
     Ebb {
         home: home.to_owned(),

@@ -66,7 +66,8 @@ impl App {
         Ok(App::new(config, global).in_account_of(caller))
     }
 
-    /// For an installation that was found [`App::without_functions`].
+    /// Fails if the teardown's state machine does not exist, and ignores other errors. It is for an installation that was found
+    /// [`App::without_functions`].
     pub(crate) async fn check_installed(&self) -> Result<()> {
         let listed = self.sfn.list_executions().state_machine_arn(self.machine(Machine::Teardown)).max_results(1).send().await;
         match listed {
@@ -78,6 +79,7 @@ impl App {
         }
     }
 
+    /// Asks the installation for its settings, and returns the `App` with them. Fails if Ebb is not installed there.
     pub(crate) async fn with(config: SdkConfig, global: &Global) -> Result<App> {
         let app = App::new(config, global);
         match app.ask(&Question::Installation).await {
@@ -90,6 +92,7 @@ impl App {
         }
     }
 
+    /// Makes the clients without a call to AWS, so `installation` is still empty.
     pub(crate) fn new(config: SdkConfig, global: &Global) -> App {
         App {
             name: global.app_name.clone(),
@@ -103,11 +106,13 @@ impl App {
         }
     }
 
-    /// The name of the AWS user or session. A teardown does not fail for the lack of it.
+    /// Returns the name of the AWS user or session, or `None` if STS does not say it. A teardown does not fail for the lack of
+    /// it.
     pub(crate) async fn caller(&self) -> Option<&str> {
         self.caller.get_or_init(async || aws::caller(&self.config).await.ok().map(|caller| caller.name)).await.as_deref()
     }
 
+    /// Replaces `installation` with one that has only the caller's partition and account.
     pub(crate) fn in_account_of(self, Caller { partition, account, .. }: Caller) -> App {
         App { installation: Installation { partition, account, ..Installation::default() }, ..self }
     }
@@ -116,7 +121,8 @@ impl App {
         Error::new(format!("there is no Ebb named {} in {}: {}", self.name, self.place(), self.ways_to_an_app()))
     }
 
-    /// People who know the AWS CLI give the region of their stack with `--region`.
+    /// Says how to install Ebb or to name its place, for an error. People who know the AWS CLI give the region of their stack
+    /// with `--region`.
     fn ways_to_an_app(&self) -> String {
         let ways =
             format!("install it with {INSTALLER}, or say where it is with --region, --profile, --app-name or --app-account");
@@ -128,6 +134,7 @@ impl App {
         }
     }
 
+    /// Names the installation's account and region, for a message.
     fn place(&self) -> String {
         format!("account {} and region {}", self.installation.account, self.region)
     }
@@ -136,6 +143,7 @@ impl App {
         Home { partition: &self.installation.partition, account: Some(&self.installation.account) }
     }
 
+    /// Returns the account of the place's role, or the installation's own if it has no role.
     pub(crate) fn account_of<'a>(&'a self, place: &'a Place) -> &'a str {
         place.account(&self.installation.account)
     }
@@ -146,11 +154,12 @@ impl App {
         format!("arn:{partition}:{service}:{}:{account}:{resource}", self.region)
     }
 
+    /// Returns the ARN of this state machine of the installation.
     pub(crate) fn machine(&self, machine: Machine) -> String {
         self.arn("states", &format!("stateMachine:{}-{}", self.name, machine.name()))
     }
 
-    /// The error of a call that the policy for pipelines allows.
+    /// Turns the error of an AWS call into the command's. If the call was denied, it says to attach the policy for pipelines.
     pub(crate) fn failed<E>(&self, action: &str, error: &SdkError<E, HttpResponse>) -> Error
     where
         E: ProvideErrorMetadata + std::error::Error + 'static,
@@ -158,10 +167,12 @@ impl App {
         aws::failed(action, &self.grant("pipeline"), error)
     }
 
+    /// Returns the advice to attach this policy of the installation.
     fn grant(&self, policy: &str) -> String {
         format!("attach the policy {}-{}-{policy} to your user or role", self.name, self.region)
     }
 
+    /// Sends a question to the installation's query function, and returns the answer.
     pub(crate) async fn ask<T: DeserializeOwned>(&self, question: &Question) -> Result<T> {
         self.invoke("query", "pipeline", json!(question)).await
     }
@@ -175,6 +186,7 @@ impl App {
         }
     }
 
+    /// Calls the Lambda function `{name}-{part}`, and returns its answer. If the call is denied, the error names `policy`.
     async fn invoke<T: DeserializeOwned>(&self, part: &str, policy: &str, payload: Value) -> Result<T> {
         let function = format!("{}-{part}", self.name);
         let payload = Blob::new(protocol::signed(payload).to_string());
@@ -197,7 +209,7 @@ impl App {
         read_reply(serde_json::from_slice(body).unwrap_or_default(), &function)
     }
 
-    /// The one stack that the arguments name.
+    /// Finds the one stack that the arguments name. Fails if there is none, or if it is in several regions.
     pub(crate) async fn one_stack(&self, OneStack { stack, at }: &OneStack) -> Result<(StackRef, FoundStack)> {
         let place = at.place.place(self.home())?;
         let account = self.account_of(&place);
@@ -218,7 +230,8 @@ impl App {
     }
 }
 
-/// An installation with another number refuses the call, and says why. One without any number may have answered it.
+/// Returns the answer or the error in a function's reply, and refuses a reply with another protocol number. An installation with
+/// another number refuses the call, and says why. One without any number may have answered it.
 fn read_reply<T: DeserializeOwned>(mut reply: Value, function: &str) -> Result<T> {
     if let Err(other) = protocol::verify(&mut reply)
         && reply["error"]["runResult"] != RunResult::Refused.name()
@@ -234,6 +247,7 @@ fn read_reply<T: DeserializeOwned>(mut reply: Value, function: &str) -> Result<T
     }
 }
 
+/// Fails if `--app-account` names another account than the caller's.
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
     let only =

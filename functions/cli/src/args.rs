@@ -85,7 +85,7 @@ impl PlaceFlags {
         }
     }
 
-    /// The place in one of the [`Self::accounts`].
+    /// Returns the place in one of the [`Self::accounts`], with a role unless that is the `home` account.
     pub(crate) fn place_in(&self, account: &str, home: Home<'_>) -> Result<Place> {
         let mut place = self.without_account();
         place.check()?;
@@ -115,7 +115,8 @@ impl PlaceFlags {
         Target { role_arn: role_arn.to_owned(), external_id: self.external_id() }
     }
 
-    /// A pipeline sets a variable to nothing if its secret is not set.
+    /// Returns the external ID, or `None` if it is missing or empty. A pipeline sets a variable to nothing if its secret is not
+    /// set.
     pub(crate) fn external_id(&self) -> Option<String> {
         self.external_id.clone().filter(|id| !id.is_empty())
     }
@@ -139,14 +140,17 @@ pub(crate) struct OneStack {
     pub(crate) at: StackFlags,
 }
 
+/// Parses a flag's value, which must have the form of a region.
 pub(crate) fn region(text: &str) -> Result<String, &'static str> {
     is_region(text).then(|| text.to_owned()).ok_or("write the name of a region, such as us-west-2")
 }
 
+/// Parses a flag's value, which must be the ID of an account.
 pub(crate) fn account(text: &str) -> Result<String, &'static str> {
     is_account(text).then(|| text.to_owned()).ok_or("write the ID of an account, which has 12 digits")
 }
 
+/// Parses `--app-name`, which must be the name of a stack that is not nested.
 fn app_name(text: &str) -> Result<String, &'static str> {
     let is_name = ebb_model::is_stack_name(text) && !nesting::is_nested(text);
     is_name.then(|| text.to_owned()).ok_or("write the name of Ebb's stack, such as ebb")

@@ -71,8 +71,9 @@ pub(crate) async fn config(global: &Global) -> Result<SdkConfig> {
     Ok(config.into_builder().credentials_provider(SharedCredentialsProvider::new(credentials)).build())
 }
 
-/// With both a profile and keys in the environment, the SDK for Rust takes the keys, and cdkd's SDK for JavaScript the profile.
-/// Scripts rely on that order, so the command only warns. `var` reads the environment.
+/// Returns a warning if the environment has both a profile and keys, and `--profile` is not set. With both a profile and keys in
+/// the environment, the SDK for Rust takes the keys, and cdkd's SDK for JavaScript the profile. Scripts rely on that order, so
+/// the command only warns. `var` reads the environment.
 pub(crate) fn warning_of_two_sign_ins(global: &Global, var: impl Fn(&str) -> Option<String>) -> Option<&'static str> {
     let is_set = |name: &str| var(name).is_some_and(|value| !value.trim().is_empty());
     let has_both = ["AWS_PROFILE", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"].into_iter().all(is_set);
@@ -94,6 +95,7 @@ pub(crate) struct Caller {
     pub(crate) name: String,
 }
 
+/// Asks STS who is signed in.
 pub(crate) async fn caller(config: &SdkConfig) -> Result<Caller> {
     let answer = aws_sdk_sts::Client::new(config).get_caller_identity().send().await;
     let answer = answer.map_err(|error| failed("sts:GetCallerIdentity", "sign in again", &error))?;
@@ -102,7 +104,8 @@ pub(crate) async fn caller(config: &SdkConfig) -> Result<Caller> {
     Ok(Caller { partition: arn.partition.to_owned(), account: arn.account.to_owned(), name })
 }
 
-/// `action` is the name that IAM has for the call, with its resource if that helps. `grant` says how to get that right.
+/// Turns the error of an AWS call into one that says what to do, and keeps AWS's code. `action` is the name that IAM has for the
+/// call, with its resource if that helps. `grant` says how to get that right.
 pub(crate) fn failed<E>(action: &str, grant: &str, error: &SdkError<E, HttpResponse>) -> Error
 where
     E: ProvideErrorMetadata + std::error::Error + 'static,
@@ -128,6 +131,7 @@ where
     Error { code: error.code().map(str::to_owned), ..failure }
 }
 
+/// Says whether this error code of AWS means expired or invalid credentials.
 fn is_of_credentials(code: &str) -> bool {
     let codes = ["ExpiredToken", "InvalidAccessKeyId", "InvalidClientTokenId", "InvalidSignature", "SignatureDoesNotMatch"];
     code == "UnrecognizedClientException" || codes.iter().any(|known| code.starts_with(known))

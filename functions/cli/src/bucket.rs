@@ -23,8 +23,8 @@ impl OwnBucket {
         OwnBucket { name: name.to_owned(), account: account.to_owned(), client, grant }
     }
 
-    /// The bucket that is `named`, or those of cdkd's two default buckets that exist. Never none. `region` is a part of the name of the
-    /// older default.
+    /// Returns the bucket that is `named`, or those of cdkd's two default buckets that exist. Fails if there is none. `region` is
+    /// a part of the name of the older default.
     pub(crate) async fn find_state_buckets(
         config: &SdkConfig,
         account: &str,
@@ -46,7 +46,7 @@ impl OwnBucket {
         Ok(found)
     }
 
-    /// `None` if the bucket does not exist.
+    /// Returns the bucket with a client for its own region, or `None` if it does not exist.
     async fn in_its_region(self, config: &SdkConfig) -> Result<Option<OwnBucket>> {
         let moved = |region: &str| OwnBucket::new(config, &self.name, region, &self.account, self.grant);
         let error = match self.client.head_bucket().bucket(&self.name).expected_bucket_owner(&self.account).send().await {
@@ -60,6 +60,7 @@ impl OwnBucket {
         }
     }
 
+    /// Returns the body of the object, or `None` if it does not exist.
     pub(crate) async fn get(&self, key: &str) -> Result<Option<Vec<u8>>> {
         let answer = self.client.get_object().bucket(&self.name).key(key).expected_bucket_owner(&self.account).send().await;
         let object = match answer.map_err(|error| aws::failed(&self.action("GetObject", key), self.grant, &error)) {
@@ -71,7 +72,7 @@ impl OwnBucket {
         Ok(Some(body.to_vec()))
     }
 
-    /// Fails if the object exists.
+    /// Writes a JSON object. Fails if it exists.
     pub(crate) async fn create(&self, key: &str, json: String) -> Result<()> {
         let call = self.client.put_object().bucket(&self.name).key(key).expected_bucket_owner(&self.account).if_none_match("*");
         let answer = call.content_type("application/json").body(ByteStream::from(json.into_bytes())).send().await;
@@ -83,6 +84,7 @@ impl OwnBucket {
         answer.map(drop).map_err(|error| aws::failed(&self.action("DeleteObject", key), self.grant, &error))
     }
 
+    /// Names a call and its object for an error, as in `s3:GetObject on bucket/key`.
     fn action(&self, action: &str, key: &str) -> String {
         format!("s3:{action} on {}/{key}", self.name)
     }

@@ -43,7 +43,7 @@ pub(crate) async fn sleep(ms: Millis) {
     tokio::time::sleep(Duration::from_millis(ms)).await;
 }
 
-/// `tomorrow at 13:31 UTC`.
+/// Writes a time in UTC, such as `tomorrow at 13:31 UTC`.
 pub(crate) fn when(at: Millis) -> String {
     day_and_hour(at, now(), 0)
 }

@@ -33,10 +33,12 @@ impl<T: Output> Ended<T> {
         Ended { received: json!(output), output, execution: execution.to_owned(), additions: Map::new() }
     }
 
+    /// Reads the output from the installation's JSON, which it keeps for programs.
     pub(crate) fn from_json(received: Value, execution: &str) -> Self {
         Ended { output: read(&received), execution: execution.to_owned(), received, additions: Map::new() }
     }
 
+    /// Reads the end from the execution's output or Cause, or else derives it from how the execution has ended.
     pub(crate) fn from_finished(end: &Finished, app: &str) -> Self {
         let said = end.output.as_ref().or(end.cause.as_ref()).and_then(|text| serde_json::from_str::<Value>(text).ok());
         // An execution that was stopped, timed out or crashed says nothing itself. Whoever stops one can write any Cause.
@@ -86,6 +88,7 @@ impl<T: Output> Ended<T> {
 }
 
 impl Ended {
+    /// Says whether the run has ended with this result.
     pub(crate) fn is(&self, result: RunResult) -> bool {
         self.output.result == result
     }
@@ -97,6 +100,7 @@ fn read<T: Output>(json: &Value) -> T {
     T::deserialize(json).or_else(|_| T::deserialize(in_short)).unwrap_or_default()
 }
 
+/// Returns the members of the value's JSON, or none if that is no object.
 fn members(object: impl Serialize) -> Map<String, Value> {
     match json!(object) {
         Value::Object(members) => members,

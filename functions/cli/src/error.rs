@@ -39,11 +39,12 @@ impl Error {
         self
     }
 
+    /// Says whether this is AWS's error with this code.
     pub(crate) fn is(&self, code: &str) -> bool {
         self.code.as_deref() == Some(code)
     }
 
-    /// It has the members that the output of a teardown always has.
+    /// Returns the error as `--json` prints it. It has the members that the output of a teardown always has.
     pub(crate) fn json(&self) -> Value {
         json!({"result": self.result, "exitCode": self.result.exit_code(), "message": self.message})
     }
@@ -64,7 +65,7 @@ pub(crate) async fn until_ctrl_c<T>(work: impl Future<Output = Result<T>>) -> Re
     }
 }
 
-/// The exit code of several teardowns: that a part of a stack is left matters more than a refusal.
+/// Returns the higher of two exit codes. For several teardowns, that a part of a stack is left matters more than a refusal.
 pub(crate) fn worse(one: ExitCode, other: ExitCode) -> ExitCode {
     one.max(other)
 }

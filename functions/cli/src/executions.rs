@@ -93,12 +93,14 @@ impl Execution {
         }
     }
 
+    /// Returns what to say if the command ends before this execution: that it continues, and how to follow or stop it.
     pub(crate) fn goes_on(&self, app: &App) -> GoesOn {
         let command = |verb: Verb| crate::advice::command(&app.global, verb.with_name(self.name()));
         let commands = vec![("To follow it", command(Verb::Watch)), ("To stop it", command(Verb::Stop))];
         GoesOn { what: format!("{} continues in AWS", self.title()), commands }
     }
 
+    /// Starts the execution, with the caller's name unless it is a dry run. Succeeds if it exists already.
     pub(crate) async fn start(&self, app: &App) -> Result<()> {
         let mut input = self.input.clone();
         if self.request["dryRun"] != true
@@ -131,6 +133,7 @@ impl Execution {
         }
     }
 
+    /// Asks Step Functions until the execution has ended. Fails at a denial, or after `PATIENCE` without an answer.
     async fn poll_end<T: Output>(&self, app: &App, began: Millis) -> Result<Ended<T>> {
         let mut answered = began;
         loop {
@@ -159,11 +162,12 @@ fn status_interval(waited: Millis) -> Millis {
     (waited / 30).clamp(250, 1_000).max(waited / 120).min(5_000)
 }
 
+/// Returns the ARN of the machine's execution with this name.
 pub(crate) fn arn(app: &App, machine: Machine, name: &str) -> String {
     app.arn("states", &format!("execution:{}-{}:{name}", app.name, machine.name()))
 }
 
-/// `None` if Step Functions does not know it, or not yet.
+/// Reads an execution, or returns `None` if Step Functions does not know it, or not yet.
 pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> {
     let answer = app.sfn.describe_execution().execution_arn(arn).send().await;
     let answer = match answer.map_err(|error| app.failed("states:DescribeExecution", &error)) {
@@ -215,15 +219,17 @@ pub(crate) async fn page(
     Ok(Page { executions: executions.collect(), next: answer.next_token().map(str::to_owned) })
 }
 
+/// Returns the member `request` of an input, or else the whole input.
 fn request_in(input: &Value) -> &Value {
     input.get("request").unwrap_or(input)
 }
 
+/// Returns the name of the request's sweep or stack, which is empty if it has none.
 fn subject(machine: Machine, request: &Value) -> &str {
     request[if machine == Machine::Sweep { "name" } else { "stack" }].as_str().unwrap_or_default()
 }
 
-/// Rounds as the app does, because the ID of a run depends on the exact start.
+/// Converts a time to milliseconds. It rounds as the app does, because the ID of a run depends on the exact start.
 fn millis(at: &DateTime) -> Millis {
     Millis::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).unwrap_or_default()
 }

@@ -15,7 +15,7 @@ pub(crate) fn wrong(file: &Path, why: impl std::fmt::Display) -> Error {
     Error::invalid(format!("--input {}: {why}", file.display()))
 }
 
-/// A byte order mark chooses the encoding. Without one, it is UTF-8.
+/// Decodes the bytes of a file as text. A byte order mark chooses the encoding. Without one, it is UTF-8.
 fn decode(bytes: &[u8]) -> Result<String, &'static str> {
     let (text, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
     if has_errors { Err("it is neither UTF-8 nor UTF-16: save the file as UTF-8") } else { Ok(text.into_owned()) }

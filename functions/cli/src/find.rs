@@ -26,7 +26,8 @@ const BATCH: usize = 8;
 /// What a person can do if the list of executions is not available.
 const WITHOUT_LIST: &str = "The name or the ARN of the execution works without that list";
 
-/// The one running execution that `name` means, or else the execution with this ID. If it can mean several, prints them.
+/// Returns the one running execution that `name` means, or else the execution with this ID, or `None`. Without a name, every
+/// running one counts. If it can mean several, prints the command `verb` for each, and fails.
 pub(crate) async fn find(name: Option<&str>, verb: Verb, app: &App, screen: &Screen) -> Result<Option<Execution>> {
     let has_said_so = Cell::new(false);
     let on_throttle = || {
@@ -76,6 +77,7 @@ pub(crate) async fn by_id(id: &str, app: &App) -> Result<Option<Execution>> {
     by_name(id, app).await
 }
 
+/// Reads the execution with this ARN, or returns `None` if it is unknown. Fails if the ARN is not of this installation.
 async fn by_arn(arn: &str, app: &App) -> Result<Option<Execution>> {
     let name = ExecutionArn::parse(arn).map_or("", |arn| arn.name);
     if !MACHINES.iter().any(|machine| executions::arn(app, *machine, name) == arn) {
@@ -84,7 +86,7 @@ async fn by_arn(arn: &str, app: &App) -> Result<Option<Execution>> {
     executions::describe(app, arn).await
 }
 
-/// The ID of a run has only a hash of its execution's ARN, so this needs the list.
+/// Finds the execution of the run with this ID. The ID of a run has only a hash of its execution's ARN, so this needs the list.
 async fn by_run_id(id: &str, app: &App, on_throttle: &dyn Fn()) -> Result<Option<Execution>> {
     let mut pages = Pages::new(&MACHINES, None, app, on_throttle);
     while let Some(listed) = pages.next().await? {
@@ -95,7 +97,8 @@ async fn by_run_id(id: &str, app: &App, on_throttle: &dyn Fn()) -> Result<Option
     Ok(None)
 }
 
-/// An execution that is named like its stack or sweep does not count: the name then means their latest run.
+/// Finds the teardown or sweep whose execution has this name. An execution that is named like its stack or sweep does not count:
+/// the name then means their latest run.
 async fn by_name(name: &str, app: &App) -> Result<Option<Execution>> {
     if !is_execution_name(name) {
         return Ok(None);
@@ -109,15 +112,18 @@ async fn by_name(name: &str, app: &App) -> Result<Option<Execution>> {
     Ok(None)
 }
 
+/// Does nothing, for a caller that does not tell of a throttled list.
 fn wait_silently() {}
 
+/// Says whether Step Functions allows this name for an execution:
 /// <https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html>
 fn is_execution_name(name: &str) -> bool {
     let is_allowed = |c: char| !c.is_whitespace() && !c.is_control() && !r##"<>{}[]?*"#%\^|~`$&,;:/"##.contains(c);
     (1..=80).contains(&name.chars().count()) && name.chars().all(is_allowed)
 }
 
-/// The latest real run of the stack or sweep of this name, however many dry runs have followed it.
+/// Finds the latest real run of the stack or sweep of this name, however many dry runs have followed it. A run that another
+/// teardown's lock has refused counts only if there is no other.
 pub(crate) async fn latest(name: &str, machines: &[Machine], app: &App, screen: &Screen) -> Result<Option<Execution>> {
     let _busy = screen.busy(text::display(&format!("Looking for the latest run of {name}")));
     let (mut search, mut turned_away) = (Search::new(Some(name), Pages::new(machines, None, app, &wait_silently)), None);
@@ -138,7 +144,7 @@ fn has_met_teardown(execution: &Execution, app: &App) -> bool {
     matches!(output.and_then(|output| output.refusal), Some(Refusal::LockedByTeardown | Refusal::LockClosing))
 }
 
-/// Stacks of several regions and accounts can have one name.
+/// Says what the execution is, where, and how long ago it started. Stacks of several regions and accounts can have one name.
 pub(crate) fn described(execution: &Execution) -> String {
     let region = execution.request["region"].as_str().map_or_else(String::new, |region| format!(" in {region}"));
     let target = execution.teardown_request().target;
@@ -160,6 +166,7 @@ impl<'a> Pages<'a> {
         Pages { app, status, open: machines.iter().map(|machine| (*machine, None)).collect(), on_throttle }
     }
 
+    /// Returns the next page of each machine as one list, or `None` after the last one.
     async fn next(&mut self) -> Result<Option<Vec<ListedExecution>>> {
         let open = std::mem::take(&mut self.open);
         let calls = open
@@ -189,7 +196,7 @@ impl<'a> Search<'a> {
         Search { name, pages, waiting: Vec::new(), pace: Pace::new() }
     }
 
-    /// Those among the next executions. `None` after the last one.
+    /// Reads the next few executions, and returns the real runs that are meant. `None` after the last one.
     async fn next(&mut self) -> Result<Option<Vec<Execution>>> {
         let (name, app) = (self.name, self.pages.app);
         if self.waiting.is_empty() {

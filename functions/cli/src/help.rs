@@ -92,11 +92,13 @@ impl Page {
         PAGES.iter().find(|page| page.command == command)
     }
 
+    /// Returns the section of the help with the two examples.
     fn examples(&self) -> String {
         format!("Examples:\n  ebb {}\n  ebb {}", self.examples[0], self.examples[1])
     }
 }
 
+/// Appends the name of a subcommand to the words of its command.
 fn below(path: &str, name: &str) -> String {
     format!("{path} {name}").trim_start().to_owned()
 }

@@ -54,17 +54,19 @@ pub(crate) struct KeepArgs {
     who: Option<String>,
 }
 
+/// Parses `--for`, which must be between an hour and a year.
 fn keep_time(text: &str) -> Result<Millis, String> {
     let ms = Some(times::long(text)?).filter(|ms| (3_600_000..=MAX_KEEP).contains(ms));
     ms.ok_or_else(|| "write at least an hour and at most a year".to_owned())
 }
 
+/// Parses `--until` into the time at which the keep ends.
 fn keep_date(text: &str) -> Result<Millis, String> {
     end_of_keep(text, clock::now())
 }
 
 impl NamedStacks {
-    /// `others` are the words without an error.
+    /// Fails with one error that has all the `errors`, unless there are none. `others` are the words without an error.
     fn refuse_wrong_names(&self, errors: &[Error], others: &[String]) -> Result<()> {
         let Some(first) = errors.first() else { return Ok(()) };
         let mut all: Vec<String> = errors.iter().map(|error| error.message.clone()).collect();
@@ -78,7 +80,8 @@ impl NamedStacks {
         Err(Error { commands, ..Error::from_result(first.result, message) })
     }
 
-    /// With several stacks or a pattern, one that fails does not stop the others.
+    /// Returns the error of a stack that was named alone. With several stacks or a pattern, it prints the error and returns its
+    /// exit code, so that one that fails does not stop the others.
     fn failed(&self, words: StackWords<'_>, error: Error, screen: &Screen) -> Result<ExitCode> {
         if self.stacks.len() == 1 && !is_pattern(&self.stacks[0]) {
             return Err(Error { message: with_account(&error.message, words.account), ..error });
@@ -90,6 +93,7 @@ impl NamedStacks {
     }
 }
 
+/// Runs `ebb keep`: keeps each named or matching stack, and returns the worst exit code.
 pub(crate) async fn keep(
     KeepArgs { named, ms, until, why, who }: &KeepArgs,
     global: &Global,
@@ -130,7 +134,8 @@ pub(crate) async fn keep(
     Ok(worse(code, tell_misses(&misses, screen)))
 }
 
-/// They come last, so that a long list of stacks does not hide them.
+/// Prints the errors of the patterns, and returns the worst exit code. They come last, so that a long list of stacks does not
+/// hide them.
 fn tell_misses(misses: &[Error], screen: &Screen) -> ExitCode {
     let mut code = 0;
     for miss in misses {
@@ -139,7 +144,8 @@ fn tell_misses(misses: &[Error], screen: &Screen) -> ExitCode {
     code
 }
 
-/// A sweep looks for a keep when its notice ends. What it still has announced is not saved.
+/// Warns of each kept stack that a sweep will still delete, or whose leftovers it will. A sweep looks for a keep when its notice
+/// ends. What it still has announced is not saved.
 async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &Screen) -> Result<()> {
     let names = kept.iter().map(|one| one.stack.clone()).collect();
     let stacks_question = Question::Stacks { place: place.clone(), dates_for: Some(names) };
@@ -166,6 +172,7 @@ async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &
     Ok(())
 }
 
+/// Prints the reply to a keep. Returns 1 if a teardown has begun already, or else 0.
 fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global, screen: &Screen) -> ExitCode {
     let answer = &reply.answer;
     let code = ExitCode::from(matches!(answer.keeping, Keeping::TooLate(_)));
@@ -184,6 +191,7 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
     code
 }
 
+/// Runs `ebb release`: ends the keep of each named or matching stack, and returns the worst exit code.
 pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> Result<ExitCode> {
     let place = named.at.place.place(app.home())?;
     let Taken { stacks, misses } = named.find(KeepPurpose::Release, &place, app, screen).await?;
@@ -207,6 +215,7 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
     Ok(worse(code, tell_misses(&misses, screen)))
 }
 
+/// Adds the exit code, the message, and the stack with its region and account to `json`.
 pub(crate) fn with_stack(mut json: Value, StackWords { stack, account }: StackWords<'_>, code: ExitCode, message: &str) -> Value {
     (json["exitCode"], json["message"]) = (code.into(), message.into());
     (json["stack"], json["region"]) = (json!(stack.stack), json!(stack.region));

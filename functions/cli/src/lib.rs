@@ -87,6 +87,7 @@ pub async fn run() -> u8 {
     ended.unwrap_or_else(|error| screen.fail(&error))
 }
 
+/// Runs the command that the arguments name.
 async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<ExitCode> {
     let app = async || App::find(global).await;
     match command {

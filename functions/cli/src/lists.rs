@@ -17,6 +17,7 @@ pub(crate) struct BareWord {
     follows_a_pattern: bool,
 }
 
+/// Says whether the argument is a flag that can be repeated.
 fn is_list(arg: &Arg) -> bool {
     !arg.is_positional() && matches!(arg.get_action(), ArgAction::Append)
 }
@@ -82,6 +83,7 @@ fn check_tag(tag: &str) -> Result<()> {
 }
 
 impl BareWord {
+    /// Refuses this word after `--exclude` if it can be meant both as a stack to sweep and as another exclusion.
     fn check_exclusion(&self, patterns: &[&str]) -> Result<()> {
         let BareWord { value, word, is_next, follows_a_pattern, .. } = self;
         let last = value.rsplit(',').next().unwrap_or_default();
@@ -104,6 +106,7 @@ impl BareWord {
         Err(Error::invalid(format!("nothing was changed: {word} after --exclude {value} can be meant in two ways. {readings}")))
     }
 
+    /// Returns the error that this word would name a stack to delete, with `why` it is probably none.
     pub(crate) fn refuse(&self, why: &str) -> Error {
         let BareWord { flag, value, word, .. } = self;
         let both = if flag == "tag" { format!("{value} --tag {word}") } else { format!("{value},{word}") };

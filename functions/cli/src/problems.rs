@@ -9,12 +9,13 @@ pub(crate) use ebb_render::view::{Places, Problem};
 use crate::advice::NextCommand;
 use crate::screen::{Screen, Tone};
 
+/// Says how long the texts of problems may be: whole with `--verbose`, or else cut for a terminal.
 pub(crate) fn length(screen: &Screen) -> Length {
     if screen.is_verbose { Length::Whole } else { Length::Terminal }
 }
 
-/// The manual explains a failure under its `code`, so that follows on a line of its own. A refusal with a list of its causes
-/// needs no explanation.
+/// Prints how the run of `name` has ended. The manual explains a failure under its `code`, so that follows on a line of its own.
+/// A refusal with a list of its causes needs no explanation.
 pub(crate) fn headline(name: &str, view: &ResultView, code: &str, screen: &Screen) {
     let headline = screen.paint(view.outcome.tone().into(), format!("{name}: {}.", view.title()));
     screen.text("", format!("{headline} {}", view.message));
@@ -32,7 +33,7 @@ pub(crate) fn print(problems: &[Problem], screen: &Screen) {
     print_groups(&group(problems, length(screen)), screen);
 }
 
-/// Begins each group with an empty line.
+/// Prints the groups with their entries and commands, each after an empty line.
 pub(crate) fn print_groups(groups: &[ProblemGroup], screen: &Screen) {
     for group in groups {
         // A group without a title continues the one before it.
@@ -45,7 +46,7 @@ pub(crate) fn print_groups(groups: &[ProblemGroup], screen: &Screen) {
     }
 }
 
-/// The same, without an empty line at the top of the screen or after another one.
+/// Prints the groups like `print_groups`, but without an empty line at the top of the screen or after another one.
 pub(crate) fn print_from_top(groups: &[ProblemGroup], screen: &Screen) {
     for group in groups {
         screen.gap();
@@ -63,6 +64,7 @@ pub(crate) fn commands_of(groups: &[ProblemGroup]) -> Vec<NextCommand> {
     all
 }
 
+/// Prints the entries and the commands of a group, without its title.
 fn print_body(group: &ProblemGroup, screen: &Screen) {
     for entry in &group.entries {
         let stacks = screen.paint(Tone::Strong, &entry.stacks);

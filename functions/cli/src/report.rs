@@ -50,6 +50,7 @@ impl Wanted {
     }
 }
 
+/// Runs `ebb report`: fetches the page of a report, and writes it into a file.
 pub(crate) async fn report(args: &ReportArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let (subject, page) = read(args, app, screen).await?;
     let name = match subject {
@@ -68,7 +69,8 @@ pub(crate) async fn report(args: &ReportArgs, app: &App, screen: &Screen) -> Res
     Ok(0)
 }
 
-/// The bucket can have a report for longer than Step Functions has its execution, so it is asked first.
+/// Fetches the report that the arguments mean, and says what it is of. The bucket can have a report for longer than Step
+/// Functions has its execution, so it is asked first.
 async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf, Page)> {
     let name = args.sweep.as_ref().or(args.run.as_ref()).or(args.stack.as_ref()).map_or("", String::as_str);
     let subject = match (&args.sweep, &args.stack) {
@@ -104,6 +106,7 @@ async fn read(args: &ReportArgs, app: &App, screen: &Screen) -> Result<(ReportOf
     Ok((wanted.subject, page))
 }
 
+/// Says which report an execution has, and where. Fails if it has none, or if a sweep has several that the flags fit.
 fn wanted_by_execution(execution: &Execution, args: &ReportArgs, app: &App, screen: &Screen) -> Result<Wanted> {
     let (title, watch) = (execution.title(), advice::command(&app.global, Verb::Watch.with_name(execution.name())));
     if args.run.is_some() && args.stack.as_ref().is_some_and(|stack| *stack != execution.subject()) {

@@ -67,13 +67,15 @@ impl OptionFlags {
     }
 }
 
+/// Parses the value of `--only-leftovers`: `true`, or a time with its zone.
 fn only_leftovers(text: &str) -> Result<OnlyLeftovers, &'static str> {
     let value = if text == "true" { json!(true) } else { json!(text) };
     let options = serde_json::from_value::<Options>(json!({ RequestOption::OnlyLeftovers.field(): value })).ok();
     options.and_then(|options| options.only_leftovers).ok_or("write a time with its zone, such as 2026-11-30T18:00Z")
 }
 
-/// A command takes several stacks, so the error for a wrong name says which `word` it means.
+/// Replaces the error's message if `word` is no valid name of a stack. A command takes several stacks, so the error for a wrong
+/// name says which `word` it means.
 pub(crate) fn quoting_stack(error: Error, word: &str) -> Error {
     let Some(fault) = ebb_model::request::fault_of_stack_name(word) else { return error };
     let fix = if word.contains(',') { ". Separate stacks by spaces, without commas" } else { "" };

@@ -36,6 +36,7 @@ pub(crate) struct SaveArgs {
     at: StackFlags,
 }
 
+/// Runs `ebb save`, or its `--undo`. Exits with 1 unless all named data is safely saved.
 pub(crate) async fn save(
     SaveArgs { stack, resources, undo, yes, at }: &SaveArgs,
     global: &Global,
@@ -82,6 +83,7 @@ pub(crate) async fn save(
     Ok(code)
 }
 
+/// Sends the request to save data, directly or as an event from another account.
 async fn ask_by(route: &Route, request: &RetainRequest, screen: &Screen) -> Result<RetainAnswer> {
     let sender = match route {
         Route::Direct(app) => return ask(request, app).await,
@@ -93,16 +95,19 @@ async fn ask_by(route: &Route, request: &RetainRequest, screen: &Screen) -> Resu
     answer.retain.ok_or_else(|| Error::new("Ebb's answer cannot be read: update this command"))
 }
 
+/// Fails if the request's stack, region or place is not valid.
 fn check_name(request: &RetainRequest) -> Result<()> {
     let checked = request.place.check_stack(&request.stack, request.region.as_deref());
     checked.map_err(|error| quoting_stack(error.into(), &request.stack))
 }
 
+/// Sends the request to save data to the installation in the caller's own account.
 pub(crate) async fn ask(request: &RetainRequest, app: &App) -> Result<RetainAnswer> {
     check_name(request)?;
     app.change(&KeeperRequest::Retain(request.clone())).await
 }
 
+/// Puts the answer to a saving into words and commands. `home` is the account of the installation.
 pub(crate) fn in_words(request: &RetainRequest, answer: &RetainAnswer, global: &Global, home: &str) -> Vec<ProblemGroup> {
     let place = request.place.request_for(&request.stack, request.region.as_deref().unwrap_or_default());
     let ebb = advice::brief(global, home, None);

@@ -105,7 +105,7 @@ impl Screen {
         }
     }
 
-    /// For what is no part of the command's answer, which a script may read.
+    /// Returns a screen that prints to standard error, for what is no part of the command's answer, which a script may read.
     pub(crate) fn on_stderr() -> Screen {
         Screen { lines: Term::stderr(), ..Screen::new(false, false) }
     }
@@ -136,12 +136,14 @@ impl Screen {
         (console::strip_ansi_codes(&text.into_inner()).into_owned(), json.into_inner())
     }
 
+    /// Returns `text` in the colour of `tone`, or unchanged if the output takes no colours.
     pub(crate) fn paint(&self, tone: Tone, text: impl AsRef<str>) -> String {
         let style = if self.is_json { Style::new().for_stderr() } else { Style::new() };
         styled(style, tone, text.as_ref())
     }
 
-    /// A reader that has gone, such as `head`, must not end a teardown's watch with a panic.
+    /// Prints one line without wrapping it, and ignores errors. A reader that has gone, such as `head`, must not end a teardown's
+    /// watch with a panic.
     pub(crate) fn line(&self, line: impl AsRef<str>) {
         self.follows_text.set(!line.as_ref().is_empty());
         #[cfg(test)]
@@ -159,6 +161,7 @@ impl Screen {
         }
     }
 
+    /// Hides the live lines while `print` runs, so that its output stays above them.
     fn above_live(&self, print: impl FnOnce()) {
         match &*self.live.borrow() {
             Some(live) => live.suspend(print),
@@ -166,13 +169,13 @@ impl Screen {
         }
     }
 
-    /// `text` after `lead`. On a terminal, it is wrapped and stays right of `lead`.
+    /// Prints `text` after `lead`. On a terminal, it is wrapped and stays right of `lead`.
     pub(crate) fn text(&self, lead: &str, text: impl AsRef<str>) {
         self.words(lead, text.as_ref().split(' '));
     }
 
-    /// The same for words that may have spaces in them, such as construct paths. The terminal would break a word that passes its
-    /// edge, so a long one begins further left.
+    /// Prints words after `lead`, and wraps only between them, so they may have spaces in them, as construct paths do. The
+    /// terminal would break a word that passes its edge, so a long one begins further left.
     pub(crate) fn words<'a>(&self, lead: &str, words: impl IntoIterator<Item = &'a str>) {
         let (indent, width) = (measure_text_width(lead), self.width());
         // Beside a long lead, a few words would fill each line.
@@ -218,6 +221,7 @@ impl Screen {
         size.map_or(usize::MAX / 2, |(_, columns)| usize::from(columns).max(40))
     }
 
+    /// Prints an empty line, and then the heading in this tone.
     pub(crate) fn heading(&self, tone: Tone, heading: impl AsRef<str>) {
         self.line("");
         self.text("", self.paint(tone, heading));
@@ -242,7 +246,7 @@ impl Screen {
         }
     }
 
-    /// What follows is about another stack, for which the same warning is news.
+    /// Lets warnings be printed again. What follows is about another stack, for which the same warning is news.
     pub(crate) fn forget_warnings(&self) {
         self.warned.borrow_mut().clear();
     }
@@ -258,6 +262,7 @@ impl Screen {
         }
     }
 
+    /// Says whether the output is a terminal on which lines can be drawn again.
     pub(crate) fn is_live(&self) -> bool {
         #[cfg(test)]
         if self.recording.is_some() {
@@ -277,6 +282,7 @@ impl Screen {
         }
     }
 
+    /// Returns the lines on what the command waits for, if it has no live lines and was silent for `LONGEST_SILENCE`.
     fn sign_of_life(&self, now: Millis) -> Option<String> {
         let is_due = self.live.borrow().is_none() && now.saturating_sub(self.spoke_at.get()) >= LONGEST_SILENCE;
         let line = |Waiting { since, lead, what, .. }: &Waiting| {
@@ -329,12 +335,13 @@ impl Screen {
         self.confirm_or_change("nothing", purpose, name).await
     }
 
-    /// The same, with a refusal that begins with `nothing` and "was changed".
+    /// Asks for `name` like `confirm`, with a refusal that begins with `nothing` and "was changed".
     pub(crate) async fn confirm_or_change(&self, nothing: &str, purpose: &str, name: &str) -> Result<()> {
         self.ask(nothing, purpose, name, &[]).await.map(drop)
     }
 
-    /// Asks for `name`, and also takes one of the `others`. Returns the answer.
+    /// Asks for `name`, and also takes one of the `others`. Returns the answer. Fails after any other answer, or without a
+    /// terminal.
     pub(crate) async fn ask(&self, nothing: &str, purpose: &str, name: &str, others: &[&str]) -> Result<String> {
         let refused = |why: String| Err(Error::from_result(RunResult::Refused, format!("{nothing} was changed: {why}")));
         if !self.can_ask() {
@@ -356,6 +363,7 @@ impl Screen {
         }
     }
 
+    /// Returns the prompt to type `name`, in two lines if one has no room.
     pub(crate) fn question(&self, purpose: &str, name: &str) -> String {
         let halves = [format!("To {purpose},"), format!("type {}: ", self.paint(Tone::Strong, name))];
         halves.join(if measure_text_width(&halves.join(" ")) > self.width() { "\n" } else { " " })
@@ -366,13 +374,14 @@ impl Screen {
         self.goes_on_for("", goes_on);
     }
 
-    /// The same for the teardown of one of several stacks.
+    /// Sets what the command says if it ends before the teardown of this stack does. `None` removes that.
     pub(crate) fn goes_on_for(&self, stack: &str, goes_on: Option<GoesOn>) {
         let mut all = self.goes_on.borrow_mut();
         all.remove(stack);
         all.extend(goes_on.map(|goes_on| (stack.to_owned(), goes_on)));
     }
 
+    /// Says whether a teardown of the stack may continue in AWS if the command ends now.
     pub(crate) fn may_go_on(&self, stack: &str) -> bool {
         self.goes_on.borrow().contains_key(stack)
     }
@@ -387,7 +396,7 @@ impl Screen {
         self.unsaved.borrow_mut().insert(stack.to_owned(), groups).unwrap_or_default()
     }
 
-    /// Prints why the command ends, to standard error.
+    /// Prints why the command ends, what continues in AWS and what is not saved, to standard error. Returns the exit code.
     pub(crate) fn fail(&self, error: &Error) -> ExitCode {
         let paint = |tone, text: &str| styled(Style::new().for_stderr(), tone, text);
         let goes_on = self.goes_on.take().into_values().reduce(|one, other| GoesOn {
@@ -452,7 +461,7 @@ impl Live<'_> {
         self.change(|waiting| (waiting.lines, waiting.what) = (vec![what.clone()], what));
     }
 
-    /// Only for a terminal. The first line stands beside the spinner.
+    /// Replaces the live lines, which only a terminal shows. The first line stands beside the spinner.
     pub(crate) fn show(&self, lines: &[String]) {
         self.change(|waiting| waiting.lines = lines.to_vec());
     }
@@ -462,6 +471,7 @@ impl Live<'_> {
         self.change(|waiting| waiting.lead = format!("{name}: "));
     }
 
+    /// Changes what it says, and draws the live lines again.
     fn change(&self, change: impl FnOnce(&mut Waiting)) {
         if let Some(waiting) = self.screen.waiting.borrow_mut().get_mut(&self.number) {
             change(waiting);

@@ -19,6 +19,7 @@ pub(crate) struct StopArgs {
     name: String,
 }
 
+/// Runs `ebb stop`: stops the running teardown or sweep that the name means, or fails if there is none.
 pub(crate) async fn stop(StopArgs { name }: &StopArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let app = &App::without_functions(global).await?;
     let found = find(Some(name), Verb::Stop, app, screen).await;
@@ -44,7 +45,8 @@ pub(crate) async fn stop(StopArgs { name }: &StopArgs, global: &Global, screen: 
     Ok(0)
 }
 
-/// A person who stops a run may be in a hurry. So an error of AWS names the way that needs no call to Step Functions.
+/// Adds the command that pauses Ebb to an error of AWS, and returns any other error unchanged. A person who stops a run may be in
+/// a hurry, and that way needs no call to Step Functions.
 fn with_other_way(error: Error, global: &Global) -> Error {
     if error.code.is_none() {
         return error;

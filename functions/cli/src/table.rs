@@ -55,6 +55,7 @@ impl Status {
         Status { short: short.into(), reason: String::new() }
     }
 
+    /// Returns the status with its reason in parentheses, if it has one.
     fn with_reason(&self, screen: &Screen) -> String {
         match self.reason.as_str() {
             "" => self.short.clone(),
@@ -63,6 +64,7 @@ impl Status {
     }
 }
 
+/// Returns the statement's words in the colour of its tone.
 pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
     let what = text::display(&statement.what);
     match statement.tone {
@@ -81,7 +83,7 @@ struct Column {
 }
 
 impl Column {
-    /// The value that all rows have.
+    /// Returns the value that all rows have, or `None` if they differ or this is the column of names.
     fn only_value(&self) -> Option<&String> {
         if self.kind == ColumnKind::Name {
             return None;
@@ -90,7 +92,8 @@ impl Column {
         self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == ColumnKind::Place, |cell| cell == first)).then_some(first)
     }
 
-    /// `region us-east-1`, or `2 resources each`.
+    /// Returns the value of all rows for the heading, such as `region us-east-1` or `2 resources each`. `None` if they have no
+    /// common one.
     fn in_heading(&self) -> Option<String> {
         let value = self.only_value()?;
         Some(match value.parse() {
@@ -107,6 +110,7 @@ impl Column {
         widths.filter(|width| *width <= limit).fold(self.head.len(), usize::max)
     }
 
+    /// Returns the text of this row's cell, with `-` for a missing fact. Only an owner is cut to the column's width.
     fn cell(&self, row: usize) -> String {
         let cell = self.cells[row].as_deref().unwrap_or(if self.kind == ColumnKind::Name { "" } else { "-" });
         let is_cut = self.kind == ColumnKind::Owner && measure_text_width(cell) > self.width;
@@ -191,8 +195,8 @@ impl<'a, T> Table<'a, T> {
     }
 }
 
-/// A status without room continues in its `column` on the next lines, one statement on each. That does not help a name that is
-/// longer than the line.
+/// Prints the cells and the status of one row. A status without room continues in its `column` on the next lines, one statement
+/// on each. That does not help a name that is longer than the line.
 fn print_row(cells: &str, status: &str, column: usize, screen: &Screen) {
     let fits = |line: &str| measure_text_width(line.trim_end()) <= screen.width();
     let whole = format!("{cells}{status}");
@@ -208,6 +212,7 @@ fn print_row(cells: &str, status: &str, column: usize, screen: &Screen) {
     }
 }
 
+/// Returns the width of these columns with their gaps.
 fn used(columns: &[Column]) -> usize {
     columns.iter().map(|column| column.width + GAP).sum()
 }
@@ -252,7 +257,8 @@ fn lead(cells: impl Iterator<Item = String>, widths: &[usize]) -> String {
     line
 }
 
-/// The same alignment for what is no list of stacks or runs, such as the settings of a schedule. The last cell is wrapped.
+/// Prints rows in aligned columns, for what is no list of stacks or runs, such as the settings of a schedule. The last cell is
+/// wrapped.
 pub(crate) fn aligned(indent: &str, rows: &[Vec<String>], screen: &Screen) {
     let mut lines = Vec::new();
     for (last, cells) in rows.iter().filter_map(|row| row.split_last()) {
@@ -270,7 +276,8 @@ pub(crate) struct Line {
     pub(crate) below: Vec<String>,
 }
 
-/// A cell that takes more than half of the terminal makes only its own line longer.
+/// Prints the lines with their cells aligned and their words wrapped. A cell that takes more than half of the terminal makes only
+/// its own line longer.
 pub(crate) fn print_lines(indent: &str, lines: &[Line], screen: &Screen) {
     let mut widths: Vec<usize> = vec![0; lines.iter().map(|line| line.cells.len()).max().unwrap_or(0)];
     for line in lines {

@@ -4,16 +4,17 @@ use ebb_model::Millis;
 use ebb_model::time::duration;
 use ebb_model::time::duration::{HOUR, MINUTE, Reading, SECOND};
 
+/// Parses a length of time into milliseconds.
 fn read(text: &str, reading: Reading) -> Result<Millis, String> {
     duration::millis(text, reading).map_err(|why| why.to_string())
 }
 
-/// An age or the length of a keep. `3m` is refused, because it could mean months.
+/// Parses an age or the length of a keep. `3m` is refused, because it could mean months.
 pub(crate) fn long(text: &str) -> Result<Millis, String> {
     read(text, Reading::LONG)
 }
 
-/// A number of `unit`, which is also the unit of a bare number.
+/// Parses a time into a whole number of `unit`, which is also the unit of a bare number.
 fn count_of(unit: Millis, name: &str, text: &str) -> Result<u64, String> {
     if let Ok(bare) = text.parse() {
         return Ok(bare);
@@ -22,16 +23,18 @@ fn count_of(unit: Millis, name: &str, text: &str) -> Result<u64, String> {
     millis.is_multiple_of(unit).then_some(millis / unit).ok_or_else(|| format!("write a time that is a whole number of {name}"))
 }
 
+/// Parses a time into whole seconds. A bare number counts seconds.
 pub(crate) fn seconds(text: &str) -> Result<u64, String> {
     count_of(SECOND, "seconds", text)
 }
 
-/// For `--window-minutes`.
+/// Parses `--window-minutes`, which must be between a minute and 24 hours.
 pub(crate) fn window_minutes(text: &str) -> Result<u16, String> {
     let minutes = u16::try_from(count_of(MINUTE, "minutes", text)?).ok().filter(|minutes| (1..=1440).contains(minutes));
     minutes.ok_or_else(|| "write at least 1 minute and at most 24 hours".to_owned())
 }
 
+/// Parses a time into whole hours. A bare number counts hours.
 pub(crate) fn hours(text: &str) -> Result<u64, String> {
     count_of(HOUR, "hours", text)
 }

@@ -17,6 +17,7 @@ pub struct Typed {
 }
 
 impl Typed {
+    /// Splits a line as a shell would, and parses it as `ebb` would.
     pub fn parse(line: &str) -> Result<Typed, String> {
         let words = shlex::split(line).ok_or("a shell cannot read it")?;
         let definition = lists::with_commas(Args::command());
@@ -37,6 +38,7 @@ impl Typed {
     }
 }
 
+/// Returns the requests of the command's teardowns or plans, or none for another command.
 fn teardowns(Args { command, global }: Args) -> crate::error::Result<Vec<Value>> {
     let (stacks, flags, is_plan) = match command {
         Command::Plan(args) => (args.stacks, args.flags, true),

@@ -22,6 +22,7 @@ pub(crate) struct UnlockArgs {
     yes: bool,
 }
 
+/// Runs `ebb unlock`: shows who holds the lock, asks, and removes it.
 pub(crate) async fn unlock(UnlockArgs { one, yes }: &UnlockArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let (stack, found) = app.one_stack(one).await?;
     let place = one.at.place.place(app.home())?;
@@ -44,6 +45,7 @@ pub(crate) async fn unlock(UnlockArgs { one, yes }: &UnlockArgs, app: &App, scre
     done("Unlocked", words.unlocked(&answer)?)
 }
 
+/// Fails if the lock may not be removed, for example because it no longer has the ETag that was `seen`.
 fn check(lock: &HeldLock, seen: &str, account: &str) -> Result<()> {
     let Some(why) = why_not_unlock(lock, seen) else { return Ok(()) };
     Err(Error::from_result(RunResult::LockHeld, with_account(&format!("nothing was changed: {why}"), account)))

@@ -61,22 +61,25 @@ struct Verb<'a> {
 }
 
 impl<'a> Verb<'a> {
+    /// Returns its direct subcommands, without `help`.
     fn below(&self) -> Vec<Verb<'a>> {
         let verb = |command: &'a Command| Verb { path: format!("{} {}", self.path, command.get_name()), command };
         self.command.get_subcommands().filter(|command| command.get_name() != "help").map(verb).collect()
     }
 
+    /// Returns its subcommands at every depth.
     fn all_below(&self) -> Vec<Verb<'a>> {
         let deeper = Vec::from_iter(self.below().iter().flat_map(Verb::all_below));
         self.below().into_iter().chain(deeper).collect()
     }
 
+    /// Returns the long names of its visible flags.
     fn flags(&self) -> impl Iterator<Item = &'a str> + use<'a> {
         self.command.get_arguments().filter(|arg| !arg.is_hide_set()).filter_map(clap::Arg::get_long)
     }
 }
 
-/// `None` if clap says it well.
+/// Returns a better message for an unknown command or flag, or `None` if clap says it well.
 fn right_way(definition: &Command, words: &[String], error: &clap::Error) -> Option<String> {
     let wrong = match error.kind() {
         ErrorKind::InvalidSubcommand => error.get(ContextKind::InvalidSubcommand)?.to_string(),
@@ -105,6 +108,7 @@ fn right_way(definition: &Command, words: &[String], error: &clap::Error) -> Opt
     }
 }
 
+/// Returns the message for the unknown command `wrong` after `at`, with the one that is probably meant.
 fn right_verb(root: &Verb<'_>, at: &Verb<'_>, wrong: &str) -> String {
     let (own, lower) = (at.below(), wrong.to_lowercase());
     let names = || own.iter().map(|verb| verb.command.get_name());
@@ -119,6 +123,7 @@ fn right_verb(root: &Verb<'_>, at: &Verb<'_>, wrong: &str) -> String {
     format!("{} has no command {}: {way}", at.path, text::escaped(wrong))
 }
 
+/// Returns the message for the unknown flag `wrong` of `at`, with what is probably meant.
 fn right_flag(root: &Verb<'_>, at: &Verb<'_>, wrong: &str) -> String {
     let known = FLAGS.into_iter().find(|(verb, flag, _)| at.command.get_name() == *verb && *flag == wrong);
     let is_named_so =

@@ -59,10 +59,12 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
     waiting
 }
 
+/// Says what the resource waits for, or `None` if it does not wait.
 pub(crate) fn what_resource_waits_for(stack: &str, resource: &ResourceProgress) -> Option<String> {
     resource.wait_in_words(stack, &clock::when)
 }
 
+/// Says until when a resource waits.
 pub(crate) fn end(wait: ResourceWait) -> String {
     wait.end_in_words(&clock::when)
 }

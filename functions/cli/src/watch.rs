@@ -17,7 +17,7 @@ pub(crate) struct WatchArgs {
     name: Option<String>,
 }
 
-/// Exits as the execution does. If it has ended, says how.
+/// Runs `ebb watch`: follows the execution that the name means. Exits as the execution does. If it has ended, says how.
 pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     app.check_installed().await?;
     let missing = |what: &str| {

@@ -82,6 +82,7 @@ pub(crate) enum Show {
 }
 
 impl Action {
+    /// Says whether the action changes and starts nothing, so that a viewer may call it.
     pub(crate) fn only_shows(&self) -> bool {
         matches!(
             self,
@@ -94,6 +95,7 @@ impl Action {
         )
     }
 
+    /// Returns the stack that the action names, if it names one.
     fn stack(&self) -> Option<&StackRef> {
         match self {
             Action::ShowStack(stack)
@@ -120,6 +122,7 @@ pub(crate) struct Context {
 }
 
 impl Call {
+    /// Parses CloudWatch's payload. Fails if the action is unknown, or its stack or region is not valid.
     pub(crate) fn read(mut payload: Value) -> Result<Call> {
         let invalid = |what: String| RunResult::InvalidRequest.because(what);
         let context = payload.get_mut("widgetContext").map(Value::take).unwrap_or_default();
@@ -140,7 +143,7 @@ impl Call {
     }
 }
 
-/// Reads `+05:30`.
+/// Parses an offset such as `+05:30` into minutes, or returns `None` if it has another form.
 fn minutes(offset: &str) -> Option<i32> {
     let (sign, time) = (offset.get(..1)?, offset.get(1..)?);
     let (hours, minutes) = time.split_once(':')?;
@@ -150,11 +153,13 @@ fn minutes(offset: &str) -> Option<i32> {
 }
 
 impl Context {
+    /// Returns the trimmed text of a form's field, which is empty if the form has none.
     pub(crate) fn field(&self, name: &str) -> &str {
         self.fields[name].as_str().unwrap_or_default().trim()
     }
 
-    /// What is wrong with the name that the person typed. Only a field can contain it, so no button can delete without it.
+    /// Says what is wrong with the name that the person typed, or `None` if it is the stack's. Only a field can contain it, so no
+    /// button can delete without it.
     pub(crate) fn wrong_name(&self, stack: &str) -> Option<String> {
         match self.field("confirm") {
             typed if typed == stack => None,

@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 
 const ACTIONS: [&str; 6] = ["keep", "release", "force-unlock", "dismiss", "retain", "undo-retain"];
 
+/// Sends a change to the lock-keeper, and returns its answer. Refuses it if the function only shows, or the action is not
+/// allowed.
 pub(crate) async fn pass_on(change: &Value, deps: &OverviewDeps) -> Result<Value> {
     if !deps.settings.operates {
         Err(ebb_model::Refusal::ShowsOnly.because("nothing was changed: this function only shows"))
@@ -19,7 +21,7 @@ pub(crate) async fn pass_on(change: &Value, deps: &OverviewDeps) -> Result<Value
     }
 }
 
-/// For a button that does what one of these commands does.
+/// Sends a request to the lock-keeper and parses its answer, for a button that does what one of these commands does.
 pub(crate) async fn ask<T: DeserializeOwned>(request: &KeeperRequest, deps: &OverviewDeps) -> Result<T> {
     let answer = deps.machines.call_lock_keeper(&json!(request)).await?;
     serde_json::from_value(answer).map_err(|_| RunResult::Error.because("the answer of the lock-keeper cannot be read"))

@@ -57,7 +57,8 @@ struct ListedResource {
     resource_type: String,
 }
 
-/// With the wait for Lambda's network interfaces, if the installation may not take functions out of their VPC.
+/// Returns how long a teardown usually takes. That includes the wait for Lambda's network interfaces, if the installation may not
+/// take functions out of their VPC.
 fn usual_time(graph: &Graph, deps: &OverviewDeps) -> Millis {
     let functions = functions_with_interfaces(graph, |node| node.fate.is_deleted());
     let is_late = |node: &Node| !deps.guardrails.extended_rights && functions.contains(&node.id);
@@ -65,6 +66,7 @@ fn usual_time(graph: &Graph, deps: &OverviewDeps) -> Millis {
 }
 
 impl Contents {
+    /// Reads the states of the stack and its nested stacks, and sorts their resources. Fails if there is no state.
     pub(crate) async fn read(stack: &StackRef, deps: &OverviewDeps) -> Result<Contents> {
         let location = deps.location().await?;
         let states = deps.index.stacks(&*location.bucket, &location.prefix).await?;
@@ -108,6 +110,7 @@ impl Contents {
         })
     }
 
+    /// Renders the line with the stack's place, owner and last change.
     pub(crate) fn subtitle(&self, widget: &Widget<'_>) -> Markup {
         html! {
             p.small.soft {
@@ -117,6 +120,7 @@ impl Contents {
         }
     }
 
+    /// Counts the resources of all types.
     fn resources(&self) -> usize {
         self.types.iter().map(|(_, resources)| resources).sum()
     }
@@ -142,6 +146,7 @@ impl Contents {
         Ok(saved)
     }
 
+    /// Renders the lists of saved, deleted and retained data, and the types. With a `warning`, saved data is not called safe.
     fn lists(&self, saved: &BTreeSet<String>, warning: Option<Markup>, widget: &Widget<'_>) -> Markup {
         let others = Vec::from_iter(self.with_data.iter().filter(|row| !self.with_contents.contains(row)).cloned());
         let lists = [
@@ -162,10 +167,12 @@ impl Contents {
         }
     }
 
+    /// Renders the button that saves the resource, or nothing if it cannot be saved.
     fn button(&self, row: &ListedResource, widget: &Widget<'_>) -> Markup {
         html! { @if row.can_be_saved { (save::button(&self.stack, short_id(&self.stack.stack, &row.id), &row.name, widget)) } }
     }
 
+    /// Renders the most frequent resource types, each with its number.
     pub(crate) fn types(&self) -> Markup {
         html! {
             @if !self.types.is_empty() {
@@ -179,6 +186,7 @@ impl Contents {
     }
 }
 
+/// Renders the window of a stack: its size, its data, and the stacks that use it.
 pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let contents = Contents::read(stack, deps).await?;
     let (users, saved) = tokio::join!(users(&contents, deps), contents.saved(deps));
@@ -211,6 +219,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewD
     })
 }
 
+/// Renders the resources under `title`, each with its button, or nothing if there are none.
 fn list<'a>(title: &str, rows: impl Iterator<Item = &'a ListedResource>, button: impl Fn(&ListedResource) -> Markup) -> Markup {
     let rows = Vec::from_iter(rows);
     html! {
@@ -223,7 +232,8 @@ fn list<'a>(title: &str, rows: impl Iterator<Item = &'a ListedResource>, button:
     }
 }
 
-/// A teardown also deletes what only the rollback journal records.
+/// Reads the stack's state with the resources of its journal, or returns `None` if there is no stack. A teardown also deletes
+/// what only the rollback journal records.
 async fn with_journal(stack: &StackRef, site: &Site) -> Result<Option<StateDoc>> {
     let key = site.key(stack);
     let path = key.rollback_journal();
@@ -234,6 +244,7 @@ async fn with_journal(stack: &StackRef, site: &Site) -> Result<Option<StateDoc>>
     })
 }
 
+/// Finds the other stacks that use this one.
 async fn users(contents: &Contents, deps: &OverviewDeps) -> Result<Vec<Tie>> {
     let (site, StackRef { stack, region }) = (deps.location().await?, contents.stack.clone());
     let run = Run { stack, region, ..site.place() };
@@ -241,6 +252,7 @@ async fn users(contents: &Contents, deps: &OverviewDeps) -> Result<Vec<Tie>> {
     Box::pin(forecaster.users(&*site.bucket, &run, &contents.docs)).await
 }
 
+/// Counts the resources of each type, the most frequent first.
 fn types(nodes: &[Node]) -> Vec<(String, usize)> {
     let mut types: BTreeMap<String, usize> = BTreeMap::new();
     for node in nodes {

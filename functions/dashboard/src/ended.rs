@@ -10,6 +10,7 @@ use ebb_service::history::Reach;
 use crate::prelude::*;
 use crate::widget::cause;
 
+/// Renders the widget with the latest runs that have ended.
 pub(crate) async fn ended(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let filter = HistoryFilter { most: Some(LATEST_RUNS), ..HistoryFilter::default() };
     let mut history = history::page(&filter, None, Reach::OwnBucket, deps).await?;
@@ -28,6 +29,7 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Ma
     })
 }
 
+/// Renders the row of a run that has ended `at` this time: its result, its cause and its links.
 fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
     let (name, place) = name(run);
     let settled = if run.is_open() { None } else { run.attention.as_ref() };
@@ -58,6 +60,7 @@ fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
     }
 }
 
+/// Renders the link to the run's report, or nothing if it has none.
 fn report(run: &HistoryRun, widget: &Widget<'_>) -> Markup {
     let action = Action::ShowReport { execution: run.execution.clone() };
     html! {
@@ -67,6 +70,7 @@ fn report(run: &HistoryRun, widget: &Widget<'_>) -> Markup {
     }
 }
 
+/// Returns the name of the run's sweep or stack, and the stack's region and account.
 fn name(run: &HistoryRun) -> (String, String) {
     match (run.kind, &run.stack) {
         (RunKind::Sweep, _) => (format!("Sweep {}", run.sweep.as_deref().unwrap_or_default()), String::new()),

@@ -43,6 +43,7 @@ pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Wid
     }
 }
 
+/// Keeps the stack as the form says, or shows the form again if a field is missing.
 pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let (who, why) = (context.field("who"), context.field("why"));
     let again = |wrong: &str| Ok(ask(stack, wrong, context, widget));
@@ -55,6 +56,7 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     write(stack, &Kept::new(widget.now + days * DAY, who, why, widget.now), widget, deps).await
 }
 
+/// Writes the keep, and renders the reply with a warning if a sweep still deletes the stack.
 async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let key = location.key(stack);
@@ -71,6 +73,7 @@ async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &Overvi
     Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } })
 }
 
+/// Renders the command with which a person can get a deleted stack back.
 fn way_back(stack: &StackRef, widget: &Widget<'_>) -> Markup {
     let Some(machine) = Arn::parse(&widget.settings.teardown_machine) else { return html! {} };
     let app = machine.resource.trim_start_matches("stateMachine:").strip_suffix("-teardown").unwrap_or(command::DEFAULT_APP);
@@ -78,6 +81,7 @@ fn way_back(stack: &StackRef, widget: &Widget<'_>) -> Markup {
     command::markup(widget.words(stack).way_back(&ebb, &ebb_api::query::Place::default()).as_slice())
 }
 
+/// Returns a warning if a sweep that has announced the stack deletes it despite the keep, or if Ebb cannot tell.
 async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &OverviewDeps) -> Option<String> {
     let chosen = async { still_chosen(sweeps(deps).await?, site, deps).await };
     let sweeps = match chosen.await {
@@ -90,6 +94,7 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
     warning_despite_keep(&Next::Announced { sweep: sweep.name, at: sweep.until }, &what, &|at| widget.when(at))
 }
 
+/// Ends the stack's keep if it is still the one that the page has shown, which lasts `until` then, and renders the answer.
 pub(crate) async fn release(stack: &StackRef, until: Option<Millis>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let released = keeps::release(&*location.bucket, &*deps.services.clock, &location.key(stack), Ending::Shown(until)).await?;

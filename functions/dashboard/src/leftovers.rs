@@ -35,6 +35,7 @@ pub(crate) enum Tab {
 }
 
 impl Tab {
+    /// Says whether this tab shows the entry.
     fn has(self, entry: &Entry) -> bool {
         let own = match entry.kind {
             Kind::FinalSnapshot | Kind::Backups => Tab::Snapshots,
@@ -79,6 +80,7 @@ struct Teardown<'a> {
     has_more: bool,
 }
 
+/// Renders the widget with the leftovers that the tab and the search field choose.
 pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let Some(location) = deps.location_if_any().await? else { return Ok(html! { p.soft { (sentence(NO_BUCKET)) } }) };
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
@@ -103,6 +105,7 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     })
 }
 
+/// Dismisses the entries, and renders the widget again with any risks above it.
 pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let is_meant = |entry: &Entry| {
@@ -158,6 +161,7 @@ pub(crate) fn plan(name: &str, stack: &str, output: &RunOutput, plan: &Plan, wro
     }
 }
 
+/// Groups the tab's leftovers that contain the lower-case text `find` by teardown, the newest first.
 fn teardowns<'a>(all: &'a [Leftover], show: Tab, find: &str) -> Vec<Teardown<'a>> {
     let mut by_run: BTreeMap<_, Teardown<'a>> = BTreeMap::new();
     for left @ Leftover { stack, entry, .. } in all.iter().filter(|left| show.has(&left.entry)) {
@@ -192,6 +196,7 @@ fn shorten(teardowns: &mut Vec<Teardown<'_>>) -> usize {
     hidden
 }
 
+/// Renders the tabs with their numbers, and the search field.
 fn tabs(show: Tab, all: &[Leftover], find: &str, widget: &Widget<'_>) -> Markup {
     let tab = |label: &str, of: Tab| {
         let label = format!("{label} {}", all.iter().filter(|left| of.has(&left.entry)).count());
@@ -209,6 +214,7 @@ fn tabs(show: Tab, all: &[Leftover], find: &str, widget: &Widget<'_>) -> Markup 
     }
 }
 
+/// Renders what one teardown has left, with the buttons that delete, save and dismiss it.
 fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &OverviewDeps) -> Markup {
     let Teardown { stack, first, found, has_more } = teardown;
     let title = widget.words(stack).title();
@@ -267,7 +273,8 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Overview
     }
 }
 
-/// A restore needs cdkd and the CDK app, so it needs a terminal anyway.
+/// Renders the command that restores the stack, or nothing for a nested one. A restore needs cdkd and the CDK app, so it needs a
+/// terminal anyway.
 fn way_back(stack: &StackRef, deps: &OverviewDeps) -> Markup {
     let execution = format!("{}:any", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
     let ebb = Ebb::from_execution(&execution, deps.services.defaults.as_ref());
@@ -280,6 +287,7 @@ fn way_back(stack: &StackRef, deps: &OverviewDeps) -> Markup {
     }
 }
 
+/// Renders what happens next to the leftover, and why its teardown has left it.
 fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
     let Statement { what, why, tone, .. } = leftover_outlook(left, &|at| widget.when(at));
     let what = sentence(&what);
@@ -295,12 +303,13 @@ fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// cdkd makes up the physical ID of a nested stack.
+/// Returns the entry's physical ID, or its ID if it has none or is a nested stack, whose physical ID cdkd makes up.
 fn shown_name(entry: &Entry) -> &str {
     let has_none = entry.physical_id.is_empty() || entry.resource_type == "AWS::CloudFormation::Stack";
     if has_none { &entry.id } else { &entry.physical_id }
 }
 
+/// Renders the entry's name, as a link if it has one to the AWS console.
 fn name(entry: &Entry, stack: &StackRef) -> Markup {
     let name = text::display(shown_name(entry));
     match entry.link.as_ref().filter(|link| is_console_link(link, &stack.region)) {
@@ -309,6 +318,7 @@ fn name(entry: &Entry, stack: &StackRef) -> Markup {
     }
 }
 
+/// Returns the short resource type, after `Final snapshot` or `Backups` for such an entry.
 fn kind(entry: &Entry) -> String {
     let short_type = text::display(label::short_type(&entry.resource_type));
     match entry.kind {

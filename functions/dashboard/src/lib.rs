@@ -64,6 +64,7 @@ pub async fn handle(payload: Value, deps: &OverviewDeps) -> Value {
     widget.page(&body).into()
 }
 
+/// Carries out the action, and renders its answer. A function that only shows refuses every change.
 async fn answer(call: &Call, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let context = &call.context;
     if !call.action.only_shows() && !deps.settings.operates {

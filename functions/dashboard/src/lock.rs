@@ -47,11 +47,13 @@ pub(crate) async fn unlock(
     Ok(widget.message_about(stack, Tone::Good, &message))
 }
 
+/// Reads the stack's lock, or returns `None` if it has none.
 async fn read(stack: &StackRef, deps: &OverviewDeps) -> Result<Option<HeldLock>> {
     let object = deps.location().await?.lock(stack).await?;
     Ok(object.map(|object| HeldLock::from_object(&object, deps.services.clock.now())))
 }
 
+/// Renders the message that the stack is not locked any more.
 fn not_locked(stack: &StackRef, widget: &Widget<'_>) -> Markup {
     widget.message_about(stack, Tone::Good, &widget.words(stack).not_locked_any_more())
 }

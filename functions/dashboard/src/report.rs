@@ -8,6 +8,7 @@ use crate::prelude::*;
 /// A larger page is not shown in the dashboard: the answer of a function can have 6 MB.
 const MAX_PAGE: usize = 2 << 20;
 
+/// Renders the body of an execution's report. Refuses one that is in another bucket, is too large, or has a button.
 pub(crate) async fn show(execution: &str, deps: &OverviewDeps) -> Result<Markup> {
     let unknown = |what: &str| RunResult::InvalidRequest.because(what);
     let run = history::ended(execution, deps).await?.ok_or_else(|| unknown("this execution has no report yet"))?;

@@ -11,7 +11,8 @@ use ebb_service::overview::site::Site;
 use crate::prelude::*;
 use crate::{change, stop};
 
-/// Nothing for a viewer. `resource` is its ID in a request, and `name` what people read.
+/// Renders the button that saves a resource, or nothing for a viewer. `resource` is its ID in a request, and `name` what people
+/// read.
 pub(crate) fn button(stack: &StackRef, resource: &str, name: &str, widget: &Widget<'_>) -> Markup {
     let question =
         format!("Save {} of {} for good? No sweep deletes it after that.", text::display(name), widget.words(stack).title());
@@ -19,7 +20,7 @@ pub(crate) fn button(stack: &StackRef, resource: &str, name: &str, widget: &Widg
     html! { @if widget.settings.operates { (widget.after_question("Save", "", &action, &question)) } }
 }
 
-/// For a page that shows saved data of the stack. `None` unless a teardown may be running.
+/// Renders the warning that a teardown can still delete the stack's saved data. `None` unless one may be running.
 pub(crate) async fn warning_of_teardown(stack: &StackRef, site: &Site, widget: &Widget<'_>) -> Option<Markup> {
     let name = text::display(&stack.stack);
     let lead = match site.has_teardown(stack, widget.now).await {
@@ -30,6 +31,7 @@ pub(crate) async fn warning_of_teardown(stack: &StackRef, site: &Site, widget: &
     Some(widget.message(Tone::Bad, &format!("{lead}. It can still delete what someone has saved since its start. {}", stop::HOW)))
 }
 
+/// Asks the lock-keeper to save the resource, and renders the answer with its risks.
 pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let request = RetainRequest {
         place: Place::default(),

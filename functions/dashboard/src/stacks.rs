@@ -17,6 +17,7 @@ use crate::widget::{bar, cause};
 /// How many stacks the list has. The search field finds the others.
 const MAX_ROWS: usize = 300;
 
+/// Renders the widget with the stacks that the tab and the search field choose, the most urgent first.
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let paused = html! { @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) } };
     let Some(site) = deps.location_if_any().await? else { return Ok(html! { (paused) p.soft { (sentence(NO_BUCKET)) } }) };
@@ -59,6 +60,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
     })
 }
 
+/// Says whether the tab `show` has this stack.
 fn is_shown(row: &ListedStack, show: Show) -> bool {
     match show {
         Show::All => true,
@@ -69,6 +71,7 @@ fn is_shown(row: &ListedStack, show: Show) -> bool {
     }
 }
 
+/// Renders the tabs with their numbers, and the search field.
 fn tabs(show: Show, all: &[ListedStack], find: &str, widget: &Widget<'_>) -> Markup {
     let tab = |label: &str, of: Show| {
         let label = format!("{label} {}", all.iter().filter(|row| is_shown(row, of)).count());
@@ -86,12 +89,13 @@ fn tabs(show: Show, all: &[ListedStack], find: &str, widget: &Widget<'_>) -> Mar
     }
 }
 
-/// `None` if no request can name it.
+/// Returns the row's stack and region, or `None` if no request can name it.
 fn named(row: &ListedStack) -> Option<StackRef> {
     (is_stack_name(&row.stack) && is_region(&row.region))
         .then(|| StackRef { stack: row.stack.clone(), region: row.region.clone() })
 }
 
+/// Renders the stack's name, as a link to its window if a request can name it.
 fn name(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     match named(row) {
         Some(stack) => widget.link(&row.stack, "", &Action::ShowStack(stack), Display::Popup),
@@ -99,7 +103,8 @@ fn name(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// A reason that is among the `notes` stands above the table, once for all stacks.
+/// Renders what happens next to the stack, and why. A reason that is among the `notes` stands above the table, once for all
+/// stacks.
 fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
     let is_above = |why: &str| notes.iter().any(|note| said(note) == sentence(why));
     let how_far = row.deleting.as_ref().and_then(|deleting| deleting.progress.as_ref());
@@ -133,6 +138,7 @@ fn left(stack: &str, last: &LastTeardown, why: &str, widget: &Widget<'_>) -> Mar
     }
 }
 
+/// Renders the buttons that fit the stack's status: Stop, Keep, Release, Unlock or Tear down.
 fn actions(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     let Some(stack) = named(row) else { return html! {} };
     let link = |label: &str, class: &str, action: fn(StackRef) -> Action| {

@@ -7,11 +7,12 @@ use crate::prelude::*;
 /// For an answer that tells of a running teardown.
 pub(crate) const HOW: &str = "To save what is left, press Stop in the widget Running";
 
-/// The button, for operators only.
+/// Renders the button that stops the run. Callers show it to operators only.
 pub(crate) fn button(run: &RunToStop, widget: &Widget<'_>) -> Markup {
     widget.after_question("Stop", "bad", &Action::Stop { execution: run.execution.clone() }, &run.question())
 }
 
+/// Stops the execution unless it has ended, and renders the answer.
 pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     // The description only gives the answer its words, so its error must not prevent the stop.
     let described = deps.services.executions.describe(execution).await.ok().flatten();

@@ -28,6 +28,7 @@ const POLL: Duration = Duration::from_millis(400);
 const VALID: Millis = 3_600_000;
 const MAX_NAMES: usize = 10;
 
+/// Starts a dry run for the stack's present state, and renders its plan.
 pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let state = state_file::read_accepting(&*location.bucket, &location.key(stack), deps.guardrails.schemas).await?;
@@ -37,11 +38,12 @@ pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewDe
     make_plan(request, &Form::default(), widget, deps).await
 }
 
-/// The plan of a request that names no state.
+/// Starts a dry run of a request that names no state, and renders its plan.
 pub(crate) async fn plan_for(request: Request, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     make_plan(request, &Form::default(), widget, deps).await
 }
 
+/// Starts a dry run of the request under a random name, and renders its plan with the choices in `form`.
 async fn make_plan(mut request: Request, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     // The name cannot be guessed, so a hidden button in another dashboard cannot refer to it.
     let name = format!("{PLAN_PREFIX}{:016x}{:016x}", fastrand::u64(..), fastrand::u64(..));
@@ -63,6 +65,7 @@ pub(crate) async fn show_plan(name: &str, widget: &Widget<'_>, deps: &OverviewDe
     wait_for_plan(name, &Form::default(), widget, deps).await
 }
 
+/// Waits up to `MAX_WAIT` for the dry run, and renders its plan, or else a button that asks again.
 async fn wait_for_plan(name: &str, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let clock = &deps.services.clock;
     let until = clock.now() + MAX_WAIT;
@@ -241,6 +244,7 @@ fn denied(plan: &Plan, deps: &OverviewDeps) -> Option<String> {
     (!denied.is_empty()).then(|| Vec::from_iter(denied).join(" and "))
 }
 
+/// Parses the code of a resource that is left, or returns `None` if it has none that this version knows.
 fn code(row: &LeftResource) -> Option<Code> {
     serde_json::from_value(json!(row.code)).ok()
 }
@@ -254,7 +258,8 @@ struct Retainable {
 }
 
 impl Retainable {
-    /// Takes them from the input of the dry run that retains most: every resource because of which the stack would stay.
+    /// Sorts the IDs that a person can retain by why they would stay. Takes them from the input of the dry run that retains most:
+    /// every resource because of which the stack would stay.
     fn from_plan(request: &Request, output: &RunOutput, plan: &Plan) -> Self {
         let offered = output.next_inputs.iter().map(|next| next.request());
         let offered = offered.max_by_key(|next| next.retain_resources.len());
@@ -270,6 +275,7 @@ impl Retainable {
     }
 }
 
+/// Renders the first of these resources with their reasons, and how many more of `all` there are.
 pub(crate) fn list(rows: &[LeftResource], all: usize) -> Markup {
     html! {
         ul {
@@ -281,7 +287,8 @@ pub(crate) fn list(rows: &[LeftResource], all: usize) -> Markup {
     }
 }
 
-/// Starts the teardown that the plan has shown.
+/// Starts the teardown that the plan has shown. A form with a mistake is shown again, and a choice that deletes more gets a new
+/// plan.
 pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let refuse = |what: &str| ebb_model::Refusal::PlanNotValid.because(format!("nothing was deleted: {what}"));
     let found = read(name, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;

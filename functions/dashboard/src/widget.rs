@@ -36,6 +36,7 @@ pub(crate) enum Display {
 }
 
 impl Widget<'_> {
+    /// Wraps `body` in the style of the dashboard's theme, and returns the HTML.
     pub(crate) fn page(&self, body: &Markup) -> String {
         html! {
             style { (PreEscaped(nested_style("ebb", self.dark, STYLE))) }
@@ -84,10 +85,12 @@ impl Widget<'_> {
         self.action(label, "", action, Display::Widget, Some(question))
     }
 
+    /// Renders a button that calls this function, and shows the answer in a window.
     pub(crate) fn submit(&self, label: &str, class: &str, action: &Action) -> Markup {
         self.action(label, &format!("button {class}"), action, Display::Popup, None)
     }
 
+    /// Renders a link with the `cwdb-action` that calls this function, after the `question` if there is one.
     fn action(&self, label: &str, class: &str, action: &Action, display: Display, question: Option<&str>) -> Markup {
         let display = if display == Display::Popup { "popup" } else { "widget" };
         // An action has only texts, so it can always be written as JSON.
@@ -98,15 +101,18 @@ impl Widget<'_> {
         }
     }
 
+    /// Renders the message as a sentence in a card of this tone.
     pub(crate) fn message(&self, tone: Tone, message: &str) -> Markup {
         html! { div.card.(tone.class()) { p { (sentence(message)) } } }
     }
 
+    /// Renders the error that nothing was changed, and `what` was wrong.
     pub(crate) fn wrong(&self, what: &str) -> Markup {
         self.message(Tone::Bad, &format!("nothing was changed: {what}"))
     }
 }
 
+/// Renders a row of figures, each with its label.
 pub(crate) fn numbers(numbers: &[(String, &str)]) -> Markup {
     html! { div.numbers { @for (number, what) in numbers { div { b { (number) } " " span { (what) } } } } }
 }
@@ -127,6 +133,7 @@ pub(crate) fn cause(causes: &[String]) -> Markup {
     }
 }
 
+/// Renders a progress bar with the share of deleted resources.
 pub(crate) fn bar(how_far: &HowFar) -> Markup {
     let percent = 100.0 * how_far.deleted as f64 / how_far.resources.max(1) as f64;
     html! { div.progress { i style=(format!("width:{percent:.1}%")) {} } }

@@ -44,8 +44,8 @@ pub struct IndexedState {
 }
 
 impl IndexedState {
-    /// `None` if the state is *unreadable*: it is malformed, too large, in another encoding, or the bucket does not give it out.
-    /// Its text may be only a part, so a name that is missing there proves nothing.
+    /// Returns the summary, or `None` if the state is *unreadable*: it is malformed, too large, in another encoding, or the
+    /// bucket does not give it out. Its text may be only a part, so a name that is missing there proves nothing.
     pub fn summary(&self) -> Option<&StateSummary> {
         match &self.content {
             Content::Summary(entry) => Some(&entry.summary),
@@ -99,7 +99,7 @@ pub struct StateIndex {
 }
 
 impl StateIndex {
-    /// For a function whose role may not write the index.
+    /// Returns an empty index that never writes to the bucket, for a function whose role may not write the index.
     pub fn read_only() -> Self {
         StateIndex { is_read_only: true, leftovers: lists::Lists::read_only(), ..StateIndex::default() }
     }
@@ -132,7 +132,8 @@ impl StateIndex {
         Ok(self.states_among(objects, bucket, prefix, is_own).await)
     }
 
-    /// The same from a listing of all objects under `prefix`, each with its ETag.
+    /// Returns the states like `states`, from a listing of all objects under `prefix`, each with its ETag. It writes the stored
+    /// index if that lacks many of them.
     pub(crate) async fn states_among(
         &self,
         objects: Vec<(String, String)>,
@@ -195,7 +196,7 @@ impl StateIndex {
         Ok(self.stacks_among(crate::listed_under(bucket, &format!("{prefix}/")).await?, bucket, prefix).await)
     }
 
-    /// The same from a listing of all objects under `prefix`.
+    /// Returns the stacks like `stacks`, from a listing of all objects under `prefix`.
     pub async fn stacks_among(&self, objects: Vec<ListedObject>, bucket: &dyn Bucket, prefix: &str) -> Vec<IndexedState> {
         let mut unfinished = from_journal::unfinished(prefix, &objects);
         let objects = objects.into_iter().map(|object| (object.key, object.etag)).collect();
@@ -268,6 +269,7 @@ async fn read_without_state(bucket: &dyn Bucket, key: &StackKey) -> Option<Index
     Some(IndexedState { listed, content })
 }
 
+/// Reads the outline of a state that cannot be parsed because of `why`, in pieces. `None` if it does not exist any more.
 async fn streamed(bucket: &dyn Bucket, key: &str, why: &str) -> Option<Content> {
     match pieces::outline(bucket, key, RunResult::MalformedState.because(why)).await {
         Ok(outline) => outline.map(|outline| Content::Streamed(Arc::new(outline))),
@@ -275,6 +277,7 @@ async fn streamed(bucket: &dyn Bucket, key: &str, why: &str) -> Option<Content> 
     }
 }
 
+/// Returns the stack of a state's key. For a legacy state, it takes the region from the `content`.
 fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
     match state {
         StateKey::Regional(StackRef { stack, region }) => ListedStack { stack, region: Some(region), key, legacy: false },
@@ -337,7 +340,8 @@ struct StoredIndex<T> {
     states: T,
 }
 
-/// Without an index, Ebb reads all states.
+/// Reads the stored index, which counts as empty if it is missing, damaged or of another release. Without an index, Ebb reads all
+/// states.
 async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, IndexFile) {
     let (file, body) = IndexFile::read(bucket, states_index(prefix), INDEX_VERSION).await;
     let stored = serde_json::from_slice::<StoredIndex<HashMap<String, IndexEntry>>>(&body).ok();
@@ -347,6 +351,7 @@ async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, IndexFile) {
     (states.map(|(key, entry)| (key, Arc::new(entry))).collect(), file)
 }
 
+/// Stores the entries as the index of this release. A failure is only logged.
 async fn write(bucket: &dyn Bucket, file: IndexFile, entries: &Entries) {
     let states: BTreeMap<&str, &IndexEntry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
     file.write(bucket, &StoredIndex { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states }).await;

@@ -20,7 +20,7 @@ pub async fn check_kept(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) 
     check_kept_among(&keys_under(bucket, &kept_folder(&key.prefix)).await?, bucket, clock, key).await
 }
 
-/// The same with the keys of all objects in the [`kept_folder`].
+/// Refuses a kept stack like `check_kept`, with the keys of all objects in the [`kept_folder`].
 pub async fn check_kept_among(objects: &[String], bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<()> {
     for name in objects {
         if is_meant_for(name, key)
@@ -64,8 +64,9 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     reply(Keeping::Kept(kept), needed, bucket, clock, key).await
 }
 
-/// The longer keep of someone else may have come too late as well. The object is `needed` from its write to the end that the
-/// request asks for.
+/// Returns the reply to a keep, which says whether a teardown runs or the stack is deleted. Fails if a lifecycle rule may end the
+/// keep. The longer keep of someone else may have come too late as well. The object is `needed` from its write to the end that
+/// the request asks for.
 async fn reply(
     keeping: Keeping,
     needed: Range<Millis>,

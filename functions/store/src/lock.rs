@@ -62,6 +62,8 @@ pub async fn acquire_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> R
     Err(run_error)
 }
 
+/// Takes the locks of the nested stacks, and adds them to `held`. Fails if someone other than Ebb has locked a stack around the
+/// run's.
 async fn acquire_nested(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, held: &mut Vec<Held>) -> Result<()> {
     let unread = |error| {
         RunResult::LockError.because(format!("could not read the locks of the stacks around {}: {error}", name(&run.key())))
@@ -84,6 +86,7 @@ async fn known_locks(bucket: &dyn Bucket, run: &Run) -> (Vec<StackKey>, Option<R
     }
 }
 
+/// Renews the run's lock of `key`. Returns the verdict, and the error of the last request.
 pub(crate) async fn renew(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> (Renewed, Option<BucketError>) {
     drive(bucket, clock, &key.lock(), Renew::new(Identity::from_run(run))).await
 }
@@ -122,6 +125,7 @@ pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
     problem.map_or(Ok(Renewals { locks: renewed, root_lost }), Err)
 }
 
+/// Closes the run's lock of `key`, so that no worker starts another call. Fails with `LockError` if it may still be open.
 pub(crate) async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed> {
     match drive(bucket, clock, &key.lock(), Close::new(Identity::from_run(run))).await {
         (Closed::Failed(cause), error) => Err(lock_error("close", key, cause, error.as_ref())),
@@ -165,7 +169,7 @@ pub async fn release_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> (
     (released, problem.into_iter().map(|run_error| run_error.message).chain(warnings).collect())
 }
 
-/// The same for the keys that [`locks`] has returned.
+/// Releases the locks that [`locks`] has returned, in reverse order. Returns the stacks whose locks are gone, and warnings.
 pub async fn release_listed(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -202,14 +206,17 @@ pub async fn read_fence(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, 
     Ok(fence(reading.as_ref(), &Identity::from_run(run), at))
 }
 
+/// Names the stack and its region for a message, in ASCII.
 fn name(key: &StackKey) -> String {
     format!("{} in {}", text::ascii(&key.stack), text::ascii(&key.region))
 }
 
+/// Returns the `LockError` for nested stacks that could not be listed.
 fn unlisted(run: &Run, error: &BucketError) -> RunError {
     RunResult::LockError.because(format!("the stacks nested in {} could not be listed: {error}", name(&run.key())))
 }
 
+/// Returns the `LockError` that Ebb could not do `what` with the lock, such as `renew`.
 fn lock_error(what: &str, key: &StackKey, cause: LockError, error: Option<&BucketError>) -> RunError {
     let detail = error.map(|error| format!(" ({error})")).unwrap_or_default();
     RunResult::LockError.because(format!("could not {what} the lock of {}: {cause}{detail}", name(key)))

@@ -51,7 +51,8 @@ pub async fn candidates_in_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<
     Ok(candidates)
 }
 
-/// The same request can be started again after a run that has taken some of its resources out of the state.
+/// Adds the resources that earlier teardowns of this deployment have settled to the `candidates`. The same request can be started
+/// again after a run that has taken some of its resources out of the state.
 async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<PossibleResource>) -> Result<()> {
     let mut known: BTreeSet<String> = candidates.iter().map(|one| one.id.clone()).collect();
     let mut accepted = BTreeSet::new();
@@ -96,6 +97,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Possib
     Ok(())
 }
 
+/// Returns the list's leftovers as resources that a name can mean, without the keys that are pending deletion.
 pub(crate) async fn candidates_in_list(bucket: &dyn Bucket, run: &Run, list: &List) -> Result<Vec<PossibleResource>> {
     let mut lives = Lives::default();
     saved_rows::read(bucket, &run.key(), &list.entries, &mut lives).await?;

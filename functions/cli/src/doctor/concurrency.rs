@@ -12,6 +12,7 @@ const CHECK: &str = "concurrency";
 /// Step Functions runs at most so many items of an inline Map at the same time.
 const MAP_CONCURRENCY: u32 = 40;
 
+/// Adds a finding on whether Ebb's workers leave enough of the account's Lambda concurrency to other functions.
 pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
     let limit = match limit(app).await {
         Ok(limit) => limit,
@@ -37,7 +38,7 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
     );
 }
 
-/// What the functions without a reservation share.
+/// Asks Lambda how many executions at once the functions without a reservation share.
 async fn limit(app: &App) -> Result<u32> {
     let answer = app.lambda.get_account_settings().send().await;
     let answer = answer.map_err(|error| aws::failed("lambda:GetAccountSettings", "allow it to your user or role", &error))?;
@@ -45,8 +46,8 @@ async fn limit(app: &App) -> Result<u32> {
     limit.and_then(|limit| u32::try_from(limit).ok()).ok_or_else(|| Error::new("Lambda did not say the account's limit"))
 }
 
-/// Lower settings, if a sweep's workers can take more than half of the limit. They give the workers a third: each may call the
-/// handler of a custom resource, and Ebb's other functions run, too.
+/// Returns lower settings if a sweep's workers have no reservation and can take more than half of the limit, or else `None`. They
+/// give the workers a third: each may call the handler of a custom resource, and Ebb's other functions run, too.
 fn proposal(now: Concurrency, limit: u32) -> Option<Concurrency> {
     let (each, room) = (now.resources.clamp(1, MAP_CONCURRENCY), (limit / 3).max(1));
     let fits = now.reserved.is_some() || each.saturating_mul(now.stacks) <= (limit / 2).max(1);

@@ -18,7 +18,7 @@ use crate::{advice, aws, schedule};
 /// How many stacks or checks a finding names.
 const MAX_NAMED: usize = 5;
 
-/// Returns where the states are, unless the bucket does not work.
+/// Runs all checks of the installation, and adds their findings. Returns where the states are, unless the bucket does not work.
 pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings: &mut Findings<'_>) -> Option<States> {
     let _busy = findings.screen.busy("Checking");
     let found = format!("{} in account {} and region {}", app.name, app.installation.account, app.region);
@@ -55,6 +55,7 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
     bucket
 }
 
+/// Checks the state bucket and its conditional writes. Returns where the states are, or `None` if it is missing or fails.
 async fn bucket(app: &App, place: &Place, findings: &mut Findings<'_>) -> Option<States> {
     let checked: Result<BucketCheck> = app.ask(&Question::Bucket { place: place.clone() }).await;
     let may_lack = app.installation.may_lack_bucket && place.target.is_none() && place.bucket.is_none();
@@ -81,6 +82,7 @@ async fn bucket(app: &App, place: &Place, findings: &mut Findings<'_>) -> Option
     failed.is_empty().then_some(States::Known { bucket, region, prefix })
 }
 
+/// Says how many checks the bucket has failed, and why the first one has. `None` if all have passed.
 fn failures(BucketCheck { bucket, failed, .. }: &BucketCheck) -> Option<String> {
     let first = failed.first()?;
     let fix = "The bucket's policy and its KMS key must let Ebb read, write and delete objects and their versions";
@@ -92,6 +94,7 @@ fn failures(BucketCheck { bucket, failed, .. }: &BucketCheck) -> Option<String> 
     ))
 }
 
+/// Adds findings on whether Ebb can read the states, and on stacks that only cdkd can delete or that have old states.
 async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
     let listed: Stacks = match app.ask(&Question::Stacks { place: place.clone(), dates_for: Some(Vec::new()) }).await {
         Ok(listed) => listed,
@@ -137,6 +140,7 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
     listed.warnings.iter().for_each(|warning| findings.add("guardrails", Warning, warning));
 }
 
+/// Checks the state bucket and the rights of each allowed target role. A pattern gets only a warning.
 async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>) {
     const CHECK: &str = "target roles";
     let (patterns, roles): (Vec<&String>, Vec<&String>) =
@@ -182,10 +186,12 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
     }
 }
 
+/// Asks whether the place's role lacks rights of this version. Returns the advice, or `None` if there is nothing to change.
 async fn role_advice(app: &App, place: &Place) -> Result<Option<String>> {
     app.ask(&Question::RoleRights { place: place.clone() }).await
 }
 
+/// Adds a warning with the advice for a role, or with the error that has prevented it.
 fn report_rights(advice: Result<Option<String>>, findings: &mut Findings<'_>) {
     const CHECK: &str = "target roles";
     match advice {
@@ -197,6 +203,7 @@ fn report_rights(advice: Result<Option<String>>, findings: &mut Findings<'_>) {
     }
 }
 
+/// Adds a finding on whether events or schedules have failed to start Ebb.
 async fn deliveries(app: &App, findings: &mut Findings<'_>) {
     const CHECK: &str = "deliveries";
     let queue = format!("{}-undelivered", app.name);
@@ -210,6 +217,7 @@ async fn deliveries(app: &App, findings: &mut Findings<'_>) {
     }
 }
 
+/// Returns about how many messages the SQS queue has.
 async fn undelivered(app: &App, queue: &str) -> Result<usize> {
     let (sqs, length) = (aws_sdk_sqs::Client::new(&app.config), QueueAttributeName::ApproximateNumberOfMessages);
     let grant = "allow sqs:GetQueueUrl and sqs:GetQueueAttributes on it";
@@ -221,6 +229,7 @@ async fn undelivered(app: &App, queue: &str) -> Result<usize> {
     length.ok_or_else(|| crate::error::Error::new(format!("SQS did not say how many messages {queue} has: try again")))
 }
 
+/// Adds a finding for each schedule: when it starts next, or why it starts nothing.
 async fn schedules(app: &App, findings: &mut Findings<'_>) {
     const CHECK: &str = "schedules";
     let listed = match schedule::all(app).await {

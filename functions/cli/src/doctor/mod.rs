@@ -40,6 +40,7 @@ pub(crate) struct DoctorArgs {
     place: PlaceFlags,
 }
 
+/// Parses `--stack-prefix`, which must be a short name of a stack that is not nested.
 fn stack_prefix(text: &str) -> Result<String, &'static str> {
     let fits = ebb_model::is_stack_name(text) && !nesting::is_nested(text) && text.len() <= name::LONGEST_PREFIX;
     fits.then(|| text.to_owned()).ok_or("write a letter, then letters, digits and hyphens, 40 at most")
@@ -68,6 +69,7 @@ pub(crate) struct Findings<'a> {
 }
 
 impl Findings<'_> {
+    /// Prints a finding at once, and stores it for the summary.
     pub(crate) fn add(&mut self, check: &'static str, status: Health, message: impl AsRef<str>) {
         let word = match status {
             Health::Ok => self.screen.paint(Tone::Good, "ok     "),
@@ -82,7 +84,7 @@ impl Findings<'_> {
         self.all.push(Finding { check, status, message: lines.join(" ") });
     }
 
-    /// A warning with a command, which stays on one line so that it can be pasted.
+    /// Adds a finding with a command, which stays on one line so that it can be pasted.
     fn add_with_command(&mut self, check: &'static str, status: Health, message: impl AsRef<str>, command: &str) {
         self.add(check, status, message);
         let command = text::display(command);
@@ -92,7 +94,8 @@ impl Findings<'_> {
         }
     }
 
-    /// A check that has ended with an error. If the caller only lacks a right, that says nothing about the installation.
+    /// Adds a check's error as a failure, or as a warning if the caller only lacks a right, which says nothing about the
+    /// installation.
     fn add_error(&mut self, check: &'static str, error: &Error) {
         match error.result {
             RunResult::AccessDenied => self.add(check, Health::Warning, format!("not checked: {error}")),
@@ -100,12 +103,14 @@ impl Findings<'_> {
         }
     }
 
+    /// Counts the findings with this status.
     fn with(&self, status: Health) -> usize {
         self.all.iter().filter(|finding| finding.status == status).count()
     }
 }
 
-/// Exits with 1 if a check fails. Warnings do not count.
+/// Runs `ebb doctor`: checks the installation, and with `--teardown` tears a test stack down. Exits with 1 if a check fails.
+/// Warnings do not count.
 pub(crate) async fn doctor(args: &DoctorArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut findings = Findings { screen, all: Vec::new() };
     args.place.without_account().check()?;
@@ -156,7 +161,8 @@ enum States {
     OfSender,
 }
 
-/// From another account, one dry run proves the bus, the role, the bucket and the way back.
+/// Checks with a dry run by event that Ebb answers, and returns `None` if that check fails. From another account, one dry run
+/// proves the bus, the role, the bucket and the way back.
 async fn check_answer(args: &DoctorArgs, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
     let mut request = Request { stack: name::new(&args.stack_prefix), if_exists: true, ..args.place.without_account().request() };
     route.complete(&mut request, &args.place)?;

@@ -8,7 +8,8 @@ pub(super) const DEFAULT_PREFIX: &str = "EbbDoctor";
 pub(super) const LONGEST_PREFIX: usize = 40;
 const LONGEST: usize = LONGEST_PREFIX + 13;
 
-/// The installation knows the trial by these 12 digits and by `purgeEvents`, and lets its mail pass a filter.
+/// Returns `prefix` with 12 random hexadecimal digits. The installation knows the trial by these digits and by `purgeEvents`, and
+/// lets its mail pass a filter.
 pub(super) fn new(prefix: &str) -> String {
     format!("{prefix}-{:012x}", fastrand::u64(..1 << 48))
 }

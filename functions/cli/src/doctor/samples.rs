@@ -48,7 +48,7 @@ impl Samples {
         format!("the {kind} {}", self.name(sample))
     }
 
-    /// Returns its entry in the state.
+    /// Creates the resource in AWS, and returns its entry in the state.
     pub(super) async fn create(&self, sample: Sample) -> Result<Value> {
         let name = self.name(sample);
         let (kind, id, properties) = match sample {
@@ -96,7 +96,7 @@ impl Samples {
         })
     }
 
-    /// Succeeds if it is gone, too.
+    /// Deletes the resource in AWS. Succeeds if it is gone, too.
     pub(super) async fn delete(&self, sample: Sample) -> Result<()> {
         let name = self.name(sample);
         let deleted = async {
@@ -124,6 +124,7 @@ impl Samples {
     }
 }
 
+/// Turns a success into `true`, and an error that says that the resource does not exist into `false`.
 fn found(answer: Result<()>) -> Result<bool> {
     let gone = ["AWS.SimpleQueueService.NonExistentQueue", "QueueDoesNotExist", "ParameterNotFound", "ResourceNotFoundException"];
     answer.map(|()| true).or_else(|error: Error| if gone.iter().any(|code| error.is(code)) { Ok(false) } else { Err(error) })

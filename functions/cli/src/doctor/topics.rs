@@ -23,6 +23,7 @@ struct Subscriptions {
     pending: usize,
 }
 
+/// Adds findings on whether Ebb's results and alarms reach a person.
 pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
     if !app.installation.has_result_topic {
         let message = format!("nobody gets a mail when a teardown or a sweep ends: {}", how_to_set("ResultTopicArn", app));
@@ -37,6 +38,7 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
     }
 }
 
+/// Returns the advice to set this parameter to an SNS topic.
 fn how_to_set(parameter: &str, app: &App) -> String {
     format!(
         "set {parameter} to the ARN of a standard SNS topic in {}, with `infra/configure` or in the CDK construct",
@@ -44,6 +46,7 @@ fn how_to_set(parameter: &str, app: &App) -> String {
     )
 }
 
+/// Adds a finding on the subscriptions of the topic for results. Fails if the topic is missing or unusable.
 async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()> {
     let topic = result_topic(app).await?;
     let unusable =
@@ -72,6 +75,7 @@ async fn check_result_topic(app: &App, findings: &mut Findings<'_>) -> Result<()
     Ok(())
 }
 
+/// Reads the ARN of the topic for results from the target of the EventBridge rule.
 async fn result_topic(app: &App) -> Result<String> {
     let rule = format!("{}-ended", app.name);
     let answer = aws_sdk_eventbridge::Client::new(&app.config).list_targets_by_rule().rule(&rule).send().await;
@@ -83,12 +87,14 @@ async fn result_topic(app: &App) -> Result<String> {
     })
 }
 
+/// Returns the `topic` in the target's input template, or `None` if it has none.
 fn topic_of(target: &Target) -> Option<String> {
     let input: Value = serde_json::from_str(target.input_transformer()?.input_template()).ok()?;
     input["topic"].as_str().map(str::to_owned)
 }
 
-/// Why SNS would refuse every message that Ebb publishes to this ARN. `infra/topics.py` and the CDK construct have the same rule.
+/// Says why SNS would refuse every message that Ebb publishes to this ARN, or `None` if the ARN is usable. `infra/topics.py` and
+/// the CDK construct have the same rule.
 fn problem(topic: &str, partition: &str, region: &str) -> Option<&'static str> {
     let is_name = |name: &str| name.len() <= MAX_NAME && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c));
     let is_account = |id: &str| id.len() == 12 && id.chars().all(|c| c.is_ascii_digit());
@@ -101,7 +107,7 @@ fn problem(topic: &str, partition: &str, region: &str) -> Option<&'static str> {
     }
 }
 
-/// `None` if the topic does not exist.
+/// Counts the confirmed and the pending subscriptions, or returns `None` if the topic does not exist.
 async fn subscriptions(topic: &str, app: &App) -> Result<Option<Subscriptions>> {
     let answer = aws_sdk_sns::Client::new(&app.config).get_topic_attributes().topic_arn(topic).send().await;
     let answer = match answer.map_err(|error| aws::failed(&format!("sns:GetTopicAttributes on {topic}"), GRANT, &error)) {

@@ -25,6 +25,7 @@ use crate::{aws, clock};
 const DISAPPEARS: Millis = 75_000;
 const CHECK: &str = "teardown";
 
+/// Makes a test stack, lets Ebb tear it down, and adds the findings. After Ctrl-C, it cleans up before it fails.
 pub(super) async fn run(args: &DoctorArgs, ebb: Ebb, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
     let (screen, is_interrupted) = (findings.screen, Cell::new(false));
     let stack = match route {
@@ -68,6 +69,7 @@ struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
+    /// Finds the bucket and makes the request for the test stack. It creates nothing yet.
     async fn new(
         stack: String,
         args: &DoctorArgs,
@@ -96,6 +98,7 @@ impl<'a> Trial<'a> {
         Ok(Trial { ebb, route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
     }
 
+    /// Runs the trial and adds its finding. If it fails, deletes what it has made.
     async fn run(&mut self, findings: &mut Findings<'_>) {
         match self.prove(findings).await {
             Ok(message) => findings.add(CHECK, Health::Ok, message),
@@ -119,6 +122,7 @@ impl<'a> Trial<'a> {
         }
     }
 
+    /// Makes the stack, lets Ebb tear it down, and checks that it is gone. Returns the message of the finding.
     async fn prove(&mut self, findings: &mut Findings<'_>) -> Result<String> {
         let (screen, stack) = (findings.screen, self.key.stack.clone());
         let busy = screen.busy(format!("Making the stack {stack}"));
@@ -144,10 +148,12 @@ impl<'a> Trial<'a> {
         }
     }
 
+    /// Fails if the person has pressed Ctrl-C.
     fn check_interrupt(&self) -> Result<()> {
         if self.is_interrupted.get() { Err(Error::from_result(RunResult::Interrupted, "interrupted")) } else { Ok(()) }
     }
 
+    /// Creates the resources and writes their state. It notes what may exist, for the clean-up.
     async fn make(&mut self) -> Result<()> {
         let may_have_succeeded = |answer: Option<&Error>| answer.is_none_or(|error| error.result != RunResult::AccessDenied);
         let mut resources = Map::new();
@@ -167,7 +173,7 @@ impl<'a> Trial<'a> {
         written
     }
 
-    /// What AWS still has.
+    /// Names the resources, the state and the lock that AWS still has. It waits up to `DISAPPEARS` for the resources to go.
     async fn left(&self) -> Result<Vec<String>> {
         let began = clock::now();
         loop {
@@ -187,6 +193,7 @@ impl<'a> Trial<'a> {
         }
     }
 
+    /// Deletes the resources and then the state with the caller's rights, and adds a finding on what is left.
     async fn clean_up(&self, findings: &mut Findings<'_>) {
         let (_busy, mut left) = (findings.screen.busy("Cleaning up"), Vec::new());
         for sample in self.made.iter().rev() {
@@ -211,6 +218,7 @@ impl<'a> Trial<'a> {
     }
 }
 
+/// Describes a test teardown that has not deleted the stack, with a line for each resource that is left.
 fn failure(output: &RunOutput) -> String {
     let crash = output.crash.as_ref().map_or_else(String::new, |crash| format!(": {crash}"));
     let mut lines =

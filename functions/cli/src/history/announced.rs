@@ -12,6 +12,7 @@ use crate::clock;
 use crate::error::Result;
 use crate::screen::Screen;
 
+/// Says whether the run is a sweep of stacks that has a notice, has not ended, and is no dry run.
 pub(super) fn has_notice(run: &HistoryRun) -> bool {
     run.ended_at.is_none() && run.notice_hours > 0 && !run.dry_run && !run.only_leftovers
 }

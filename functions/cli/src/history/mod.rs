@@ -42,7 +42,7 @@ pub(crate) struct HistoryArgs {
     at: StackFlags,
 }
 
-/// Exits with 0 also if runs have failed.
+/// Runs `ebb history`: reads and prints the runs that the flags choose. Exits with 0 also if runs have failed.
 pub(crate) async fn history(args: &HistoryArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let busy = screen.busy("Reading the executions");
     let filter = filter(args, app).await?;
@@ -74,6 +74,7 @@ pub(crate) async fn history(args: &HistoryArgs, app: &App, screen: &Screen) -> R
     Ok(0)
 }
 
+/// Makes the filter from the flags. If the name is that of an execution or the ID of a run, it chooses only that run.
 async fn filter(args: &HistoryArgs, app: &App) -> Result<HistoryFilter> {
     let place = args.at.place.without_account();
     place.check()?;

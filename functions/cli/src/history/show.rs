@@ -29,6 +29,7 @@ const STORED_DAYS: Millis = 90;
 /// So many columns have room for every fact of a run.
 const WIDE_TERMINAL: usize = 120;
 
+/// Prints the runs as JSON, or as a table with what needs attention below it.
 pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
     let runs = &shown.runs[..];
     if screen.is_json {
@@ -53,6 +54,7 @@ pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: 
     }
 }
 
+/// Returns the sentence that says that no run matches the filter.
 fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     let whose = filter.name.as_deref().map_or_else(String::new, |name| format!(" of {}", text::display(name)));
     let what = if filter.failed { "failed" } else { "run" };
@@ -72,6 +74,7 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     format!("No teardown or sweep{whose} has {what}{} {when}.{hint}", if is_narrow { " there" } else { "" })
 }
 
+/// Prints a row for each run.
 fn table(runs: &[HistoryRun], screen: &Screen) {
     let accounts = |run: &HistoryRun| match &run.accounts[..] {
         [one] => one.clone(),
@@ -92,6 +95,7 @@ fn table(runs: &[HistoryRun], screen: &Screen) {
         .print(&count(runs.len(), "run"), "RESULT", |run| result(run, screen), screen);
 }
 
+/// Returns the name of the run's stack, or `sweep` with that of the sweep.
 fn name(run: &HistoryRun) -> String {
     text::display(&match (run.kind, &run.stack) {
         (RunKind::Sweep, _) => format!("sweep {}", run.sweep.as_deref().unwrap_or("without a name")),
@@ -100,6 +104,7 @@ fn name(run: &HistoryRun) -> String {
     })
 }
 
+/// Returns the last cell of a run's row: how it has ended or that it runs, in red if it needs attention.
 fn result(run: &HistoryRun, screen: &Screen) -> Status {
     let summary = run.headline();
     match (&run.attention, run.result) {
@@ -118,6 +123,7 @@ fn result(run: &HistoryRun, screen: &Screen) -> Status {
     }
 }
 
+/// Says when the run's notice ends, or else since when it runs.
 fn running(run: &HistoryRun) -> String {
     match run.started_at + run.notice_hours * HOUR {
         until if run.notice_hours > 0 && !run.dry_run && until > clock::now() => {
@@ -127,12 +133,13 @@ fn running(run: &HistoryRun) -> String {
     }
 }
 
+/// Returns the stacks that the sweep has left on purpose.
 fn spared(sweep: &HistoryRun) -> impl Iterator<Item = &LeftStack> {
     sweep.stacks.iter().filter(|left| left.attention == Attention::Spared)
 }
 
-/// The runs that need attention, and the one whose ID was asked for. The commands of a whole night would fill many screens, so only
-/// a history of one name has them.
+/// Prints the problems of the runs that need attention, and of the one whose ID was asked for. The commands of a whole night
+/// would fill many screens, so only a history of one name or with `--verbose` has them.
 fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
     let mut told = Vec::from_iter(runs.iter().filter(|run| run.is_open() || filter.run_id.as_ref() == Some(&run.run_id)));
     // A stack that a sweep has not started waits for one whose teardown has failed.
@@ -160,7 +167,8 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     }
 }
 
-/// The sweep that has deleted a stack and the sweep of its leftovers can have the same call.
+/// Prints the leftovers that need attention, each once and with its commands. The sweep that has deleted a stack and the sweep of
+/// its leftovers can have the same call.
 fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
     let mut all: Vec<(StuckLeftover, CallCommands)> = Vec::new();
     for run in runs.iter().filter(|run| !run.stuck.is_empty()) {
@@ -174,15 +182,18 @@ fn show_calls(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
     calls::show(all, screen);
 }
 
+/// Returns the stack's region and account, each empty if it is unknown.
 fn place(stack: &StackAt) -> [&str; 2] {
     [&stack.region, &stack.account].map(|name| name.as_deref().unwrap_or_default())
 }
 
+/// Returns as much of the stack's region and account as tells it from the other `places`.
 fn place_of(stack: &StackAt, places: Places) -> String {
     let [region, account] = place(stack);
     places.suffix(region, account)
 }
 
+/// Describes a stack that a sweep has left, as a problem without a title or commands.
 fn about(left: &LeftStack, places: Places) -> Problem {
     Problem {
         name: left.stack.stack.clone(),
@@ -263,12 +274,13 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
     [commands, commands_for_run(run, ebb)].concat()
 }
 
-/// `None` unless it is a teardown that has failed.
+/// Returns the words and commands for the end of a run, or `None` unless it is a teardown that has failed.
 fn view(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, length: Length) -> Option<ResultView> {
     let end = teardown_end(run, runs, ebb)?;
     Some(if matches!(length, Length::Whole) { end.whole_view() } else { end.brief_view() })
 }
 
+/// Returns the end of a teardown with what later runs mean for its advice, or `None` if the run has no output.
 fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> Option<TeardownEnd<'a>> {
     let later = later_run_that_met_other_lock(run, runs);
     let mut end = TeardownEnd::new(run.output.as_deref()?, &for_others(&run.teardown_request()), &run.execution, ebb);
@@ -280,6 +292,7 @@ fn teardown_end<'a>(run: &'a HistoryRun, runs: &[HistoryRun], ebb: &'a Ebb) -> O
     Some(end)
 }
 
+/// Returns the last run of the same stack that has met the lock of another stack, unless that is `run` itself.
 fn later_run_that_met_other_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -> Option<&'a HistoryRun> {
     let stack = run.stack.as_ref()?;
     let same_stack = runs.iter().filter(|other| other.stack.as_ref().is_some_and(|other| other.may_be(stack)));
@@ -287,6 +300,7 @@ fn later_run_that_met_other_lock<'a>(run: &HistoryRun, runs: &'a [HistoryRun]) -
     (last.execution != run.execution).then_some(last)
 }
 
+/// Returns the commands that help with a stack that the sweep has left.
 fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     match (Commands::from_input(ebb.clone(), &sweep.request.to_string(), &sweep.execution, sweep.started_at), &left.entry) {
         (Some(commands), Some(SweepEntry::Chosen(stack))) => commands.for_stack(stack),
@@ -295,6 +309,7 @@ fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<Ne
     }
 }
 
+/// Returns those of the commands to repeat the sweep, to follow the run and to save its report that apply.
 fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     let mut commands = Vec::from_iter(sweep_again(run, ebb));
     let run_command =
@@ -306,7 +321,8 @@ fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     commands
 }
 
-/// The command plans and asks first. `None` if flags cannot say the request.
+/// Returns the command that repeats a sweep that needs attention. It plans and asks first. `None` for any other run, or if flags
+/// cannot say the request.
 fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let name = run.sweep.as_deref()?;
     let mut fields = run.request.as_object()?.clone();
@@ -327,7 +343,7 @@ fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     })
 }
 
-/// The commands stand in place of what they are made from.
+/// Returns a run as `--json` prints it. The commands stand in place of what they are made from.
 fn as_json(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Value {
     let mut plain = HistoryRun { request: Value::Null, notice_hours: 0, output: None, ..run.clone() };
     plain.stacks.iter_mut().for_each(|left| (left.place, left.entry) = (None, None));

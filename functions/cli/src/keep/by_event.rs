@@ -18,6 +18,7 @@ use crate::request::quoting_stack;
 use crate::screen::Screen;
 use crate::teardown::sender::Sender;
 
+/// Sends the keep as an event from another account, prints the answer for each stack, and returns the worst exit code.
 pub(super) async fn keep(
     named: &NamedStacks,
     wish: KeepWish,
@@ -56,6 +57,7 @@ pub(super) async fn keep(
     Ok(code)
 }
 
+/// Refuses patterns, invalid names, and more stacks than one event may name.
 fn check_names(stacks: &[String], place: &Place) -> Result<()> {
     if stacks.len() > MAX_STACKS {
         return Err(Error::invalid(format!(
@@ -74,6 +76,7 @@ fn check_names(stacks: &[String], place: &Place) -> Result<()> {
     Ok(())
 }
 
+/// Returns the warning that the sweep which has announced the stack or its leftovers still deletes them.
 fn despite_keep(stack: &str, Notice { sweep, until, only_leftovers }: Notice) -> Option<String> {
     let what = if only_leftovers { format!("leftovers of {stack}") } else { stack.to_owned() };
     warning_despite_keep(&Next::Announced { sweep, at: until }, &what, &clock::when)

@@ -26,7 +26,8 @@ enum Word {
 }
 
 impl NamedStacks {
-    /// A pattern takes the stacks that exist or are being deployed. For a release, it also takes those that are gone and still kept.
+    /// Finds the stacks that the names and patterns mean. A pattern takes the stacks that exist or are being deployed. For a
+    /// release, it also takes those that are gone and still kept.
     pub(super) async fn find(&self, purpose: KeepPurpose, place: &Place, app: &App, screen: &Screen) -> Result<Taken> {
         let words = self.read_words(purpose, app).await?;
         let mut taken = Taken::default();
@@ -65,7 +66,8 @@ impl NamedStacks {
         Ok(taken)
     }
 
-    /// One wrong word stops the command before it has changed anything, and the error names all of them.
+    /// Reads each argument as a pattern or as the name of a stack. One wrong word stops the command before it has changed
+    /// anything, and the error names all of them.
     async fn read_words(&self, purpose: KeepPurpose, app: &App) -> Result<Vec<Word>> {
         let mut words = Vec::new();
         let mut errors = Vec::new();
@@ -87,6 +89,7 @@ impl NamedStacks {
         Ok(words)
     }
 
+    /// Parses a pattern, or finds the region of a named stack. A deleted stack counts if it has leftovers.
     async fn read_word(&self, typed: &str, purpose: KeepPurpose, app: &App) -> Result<Word> {
         if is_pattern(typed) {
             return Pattern::parse(typed).map(Word::Pattern);
@@ -104,7 +107,8 @@ impl NamedStacks {
     }
 }
 
-/// The list has a stack even if its state cannot be read, and it fails as a whole if the bucket cannot be listed.
+/// Asks for the stacks among which a pattern chooses. The list has a stack even if its state cannot be read, and it fails as a
+/// whole if the bucket cannot be listed.
 async fn listed_stacks(place: &Place, app: &App) -> Result<Vec<StackRef>> {
     // With no word to search for, the installation makes no forecast.
     let question = Question::Stacks { place: place.clone(), dates_for: Some(Vec::new()) };
@@ -117,7 +121,8 @@ async fn listed_stacks(place: &Place, app: &App) -> Result<Vec<StackRef>> {
     }
 }
 
-/// A first deployment can have only a lock. If Ebb holds such a lock, the stack is already deleted.
+/// Returns the listed stacks, and those that have only a lock. A first deployment can have only a lock. If Ebb holds such a lock,
+/// the stack is already deleted.
 fn stacks_in(list: Stacks) -> Vec<StackRef> {
     let mut stacks = list.stacks.into_iter().map(|row| StackRef { stack: row.stack, region: row.region }).collect();
     let mut deploying = Vec::new();
@@ -139,14 +144,16 @@ fn add_unlisted(roots: Vec<StackRef>, stacks: &mut Vec<StackRef>) {
     }
 }
 
+/// Rewrites the error of reading the keeps, so that it says how to release a stack that is gone.
 fn keeps_unknown(error: Error) -> Error {
     let fix = "To release such a stack, give its name and --stack-region";
     let message = format!("Ebb cannot tell whether a matching stack is gone and still kept: {}. {fix}", error.message);
     Error { message, ..error }
 }
 
-/// A pattern keeps no deleted stack: that would look as if the stack were saved, and would stop the delete of the leftovers that
-/// block its next deployment. A name does keep leftovers, so the person has to learn of the difference.
+/// Warns if the pattern matches deleted stacks that have leftovers. A pattern keeps no deleted stack: that would look as if the
+/// stack were saved, and would stop the delete of the leftovers that block its next deployment. A name does keep leftovers, so
+/// the person has to learn of the difference.
 async fn warn_of_leftovers(pattern: &Pattern, taken: &Taken, candidates: &Candidates<'_>, app: &App, screen: &Screen) {
     let question = Question::Leftovers {
         place: candidates.place.clone(),
@@ -167,6 +174,7 @@ async fn warn_of_leftovers(pattern: &Pattern, taken: &Taken, candidates: &Candid
     }
 }
 
+/// Returns the warning that names the stacks `with_leftovers` that are not `kept`, or `None` if all are.
 fn warning_of_leftovers(with_leftovers: &[&StackRef], kept: &[StackRef]) -> Option<String> {
     let mut gone = Vec::new();
     for left in with_leftovers {

@@ -56,6 +56,7 @@ impl Taken {
         }
     }
 
+    /// Records why a pattern has not taken a stack, unless that error is recorded already.
     pub(super) fn miss(&mut self, error: Error) {
         if !self.misses.contains(&error) {
             self.misses.push(error);
@@ -64,7 +65,7 @@ impl Taken {
 }
 
 impl Pattern {
-    /// Accepts what a sweep accepts.
+    /// Reads a pattern, and accepts exactly what a sweep accepts.
     pub(super) fn parse(word: &str) -> Result<Pattern> {
         let sweep = json!({"name": "keep", "dryRun": true, "select": {"names": [word]}});
         if SweepRequest::parse(&sweep.to_string()).and_then(|sweep| sweep.locations("cdkd")).is_ok() {
@@ -94,13 +95,14 @@ impl Pattern {
         }
     }
 
-    /// In every region.
+    /// Returns the stacks whose names match, in every region.
     pub(super) fn matching<'a>(&self, stacks: &'a [StackRef]) -> Vec<&'a StackRef> {
         let select = Select { names: vec![self.word.clone()], ..Select::default() };
         let trees: Vec<Tree> = stacks.iter().map(|one| Tree::named(&one.stack, &one.region)).collect();
         select.matching(&trees).into_iter().map(|n| &stacks[n]).collect()
     }
 
+    /// Returns the error for a pattern that takes no stack, with a hint if it matches in another region or case.
     fn no_match(&self, candidates: &Candidates<'_>) -> Error {
         let mut message = format!("no stack matches {}", self.word);
         if let Some(region) = candidates.region {
@@ -123,6 +125,7 @@ impl Pattern {
         Error::from_result(RunResult::StackNotFound, message).with_command("To see the names", command)
     }
 
+    /// Returns the names of the candidates that the pattern would match if case did not matter.
     fn names_in_any_case(&self, candidates: &Candidates<'_>) -> Vec<String> {
         let mut names = Vec::new();
         let Ok(search) = StackSearch::parse(&self.word) else { return names };
@@ -136,11 +139,13 @@ impl Pattern {
 }
 
 impl Candidates<'_> {
+    /// Says whether the stack passes `--stack-region`. One whose region is unknown does.
     fn may_be_in_region(&self, stack: &StackRef) -> bool {
         self.region.is_none_or(|region| region == stack.region) || !is_region(&stack.region)
     }
 
-    /// The key of a keep has the stack's name and region. The region of a legacy state is in its body, which can be unreadable.
+    /// Returns the error for a matching stack that cannot have a keep. The key of a keep has the stack's name and region. The
+    /// region of a legacy state is in its body, which can be unreadable.
     fn without_key(&self, stack: &StackRef) -> Error {
         let why = if is_stack_name(&stack.stack) {
             "Ebb cannot tell its region: repair its state, or deploy it again"

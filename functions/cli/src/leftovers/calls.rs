@@ -13,6 +13,7 @@ use super::by_stack;
 use crate::accounts::Answers;
 use crate::screen::{Screen, Tone};
 
+/// Prints the leftovers among the answers that need attention, with their commands.
 pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Screen) {
     let mut calls = Vec::new();
     for found in &answers.found {
@@ -28,10 +29,12 @@ pub(super) fn print_calls(answers: &Answers<Leftovers>, ebb: &Ebb, screen: &Scre
     show(calls, screen);
 }
 
+/// Returns the commands for a leftover that needs attention, with the flags that find this place.
 pub(crate) fn in_place(left: &StuckLeftover, place: &Place, ebb: &Ebb) -> CallCommands {
     call_for_stuck(left, ebb, &place.request_for(&left.stack, &left.region))
 }
 
+/// Prints leftovers that need attention, by stack. Only one stack or `--verbose` gets all commands.
 pub(crate) fn show(mut calls: Vec<(StuckLeftover, CallCommands)>, screen: &Screen) {
     let stacks = BTreeSet::from_iter(calls.iter().map(|(left, _)| (&left.stack, &left.region, &left.account))).len();
     if stacks == 0 {

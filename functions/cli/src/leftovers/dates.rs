@@ -9,11 +9,13 @@ use ebb_render::list::{Statement, leftover_outlook};
 use super::table::LeftoverRow;
 use crate::clock;
 
+/// Returns the head of the column of dates, which says "earliest" if a date can still be put off.
 pub(super) fn head(rows: &[LeftoverRow<'_>]) -> &'static str {
     let is_earliest = rows.iter().any(|row| matches!(row.left.next, Some(Next::Scheduled { is_earliest: true, .. })));
     if is_earliest { "EARLIEST DELETE" } else { "DELETE STARTS" }
 }
 
+/// Says in a few words when a delete of the leftover starts, or why none does.
 pub(super) fn outlook(left: &Leftover) -> Statement {
     if left.entry.is_saved() && left.next != Some(Next::Unknown) {
         return Statement { what: "never: it is saved".to_owned(), why: String::new(), ..leftover_outlook(left, &clock::when) };
@@ -34,7 +36,8 @@ pub(super) fn outlook(left: &Leftover) -> Statement {
     Statement { what, ..leftover_outlook(left, &clock::when) }
 }
 
-/// A day in UTC can begin on the evening before.
+/// Returns the sentence with the exact time of the first delete, or `None` if no row has a date. A day in UTC can begin on the
+/// evening before.
 pub(super) fn note(rows: &[LeftoverRow<'_>]) -> Option<String> {
     let first = rows.iter().filter_map(|row| row.left.next.as_ref()?.deletes_at()).min()?;
     Some(format!("The first of these dates is {}.", clock::when(first)))

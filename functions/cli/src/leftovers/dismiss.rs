@@ -35,6 +35,7 @@ pub(super) struct DismissArgs {
     filter: Filter,
 }
 
+/// Runs `ebb leftovers dismiss`: shows the matching entries, asks, and dismisses them.
 pub(super) async fn dismiss(args: &DismissArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let DismissArgs { stack, name, yes, filter } = args;
     let answers = find(Some(stack), name, filter, Dates::Omitted, app).await?;
@@ -96,7 +97,8 @@ fn if_not_confirmed(answers: &Answers<Leftovers>, app: &App) -> Vec<ProblemGroup
     groups
 }
 
-/// Tells of each risk at once, because a stop is urgent.
+/// Dismisses all entries in the answers, stack by stack, and returns their number and the risks. Tells of each risk at once,
+/// because a stop is urgent.
 async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Result<Dismissed> {
     let mut dismissed = 0;
     let mut risks: Vec<Risk> = Vec::new();
@@ -117,7 +119,8 @@ async fn send(answers: &Answers<Leftovers>, app: &App, screen: &Screen) -> Resul
     Ok(Dismissed { dismissed, risks })
 }
 
-/// The stack may still be deployed, or its name may be mistyped. The installation knows both.
+/// Says that nothing was saved, and how to save the data or which stack may be meant. The stack may still be deployed, or its
+/// name may be mistyped. The installation knows both.
 async fn tell_nothing_saved(args: &DismissArgs, answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
     let mut stack = args.stack.as_str();
     let mut resources = args.name.clone();

@@ -110,12 +110,14 @@ impl KindFlag {
 }
 
 impl LeftoversArgs {
+    /// Returns the arguments of `ebb leftovers delete`, or `None` for another command.
     pub(crate) fn delete(&self) -> Option<&DeleteArgs> {
         if let Some(LeftoversCommand::Delete(delete)) = &self.command { Some(delete) } else { None }
     }
 }
 
 impl DeleteArgs {
+    /// Returns the arguments of the equivalent `ebb destroy --only-leftovers`, with `--older-than` as its time.
     pub(crate) fn as_destroy(&self) -> DestroyArgs {
         let mut destroy = self.destroy.clone();
         let before = self.older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
@@ -125,6 +127,7 @@ impl DeleteArgs {
     }
 }
 
+/// Runs `ebb leftovers`, or its command `delete` or `dismiss`.
 pub(crate) async fn leftovers(args: &LeftoversArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     match &args.command {
         None => list(args, &App::find(global).await?, screen).await,
@@ -139,10 +142,12 @@ pub(crate) async fn leftovers(args: &LeftoversArgs, global: &Global, screen: &Sc
     }
 }
 
+/// Returns the leftovers of all accounts that have answered.
 fn entries(answers: &Answers<Leftovers>) -> impl Iterator<Item = &Leftover> {
     answers.found.iter().flat_map(|found| &found.answer.leftovers)
 }
 
+/// Asks each account for the leftovers that match the pattern, the names and the flags.
 async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates: Dates, app: &App) -> Result<Answers<Leftovers>> {
     let filter = LeftoverFilter {
         stacks: pattern.cloned(),
@@ -159,7 +164,7 @@ async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates:
     accounts::ask(&flags.at.place, app, ask).await
 }
 
-/// The stack, if it has no state, and leftovers in one region.
+/// Returns the stack if it has no state, and leftovers in exactly one region. `None` otherwise, and after any error.
 pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> Option<StackRef> {
     let (place, region) = (at.place.place(app.home()).ok()?, at.stack_region.clone());
     let states = Question::Stack { place: place.clone(), stack: stack.clone(), region: region.clone() };
@@ -177,6 +182,7 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
     found.leftovers.iter().all(|left| left.stack == *first).then(|| first.clone())
 }
 
+/// Prints the matching leftovers, with the ways back and the commands that delete them.
 async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let dates = if stack.is_some() { Dates::Earliest } else { Dates::Exact };
     let mut answers = find(stack.as_ref(), &[], filter, dates, app).await?;
@@ -267,7 +273,7 @@ async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String
     (!names.is_empty()).then(|| text::first(&names.into_iter().collect::<Vec<_>>(), 3, " or "))
 }
 
-/// The stack with the newest entry first.
+/// Groups the leftovers by stack. The stack with the newest entry is first.
 fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
     let mut by_stack: BTreeMap<&StackRef, Vec<&Leftover>> = BTreeMap::new();
     list.leftovers.iter().for_each(|left| by_stack.entry(&left.stack).or_default().push(left));
@@ -281,7 +287,8 @@ fn for_people<'a>(answers: &'a Answers<Leftovers>, screen: &Screen) -> &'a [OfPl
     if screen.is_json { &[] } else { &answers.found }
 }
 
-/// The exit code is 1 if an entry, a list or an account is missing, because the answer is then not complete.
+/// Prints the table of the leftovers, and what it lacks. The exit code is 1 if an entry, a list or an account is missing, because
+/// the answer is then not complete.
 fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: TablePurpose, screen: &Screen) -> ExitCode {
     let mut rows = Vec::new();
     for OfPlace { account, answer, .. } in for_people(answers, screen) {
@@ -326,6 +333,7 @@ fn is_complete(answers: &Answers<Leftovers>) -> bool {
     answers.found.iter().all(|found| found.answer.more == 0 && found.answer.errors.is_empty())
 }
 
+/// Warns of the leftovers for which the answers had no room, and of lists that could not be read.
 fn tell_what_is_missing(answers: &Answers<Leftovers>, screen: &Screen) {
     let more: usize = answers.found.iter().map(|found| found.answer.more).sum();
     if more > 0 {

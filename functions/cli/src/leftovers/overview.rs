@@ -24,6 +24,7 @@ struct Line<'a> {
     is_first: bool,
 }
 
+/// Prints a line for each stack and fate, the stacks with data first.
 pub(super) fn show(rows: &[LeftoverRow<'_>], screen: &Screen) {
     let stacks: Vec<&[LeftoverRow<'_>]> = rows.chunk_by(LeftoverRow::has_same_stack).collect();
     let mut lines = Vec::new();
@@ -49,6 +50,7 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], screen: &Screen) {
     screen.text("", screen.paint(Tone::Soft, "Name one stack to see each entry and its restore, or a pattern for a preview."));
 }
 
+/// Groups the rows of one stack by what happens to them.
 fn by_fate<'a>(stack_rows: &'a [LeftoverRow<'a>]) -> Vec<Line<'a>> {
     let mut lines: Vec<Line<'a>> = Vec::new();
     for row in stack_rows {
@@ -61,7 +63,8 @@ fn by_fate<'a>(stack_rows: &'a [LeftoverRow<'a>]) -> Vec<Line<'a>> {
     lines
 }
 
-/// `table Orders, 2 log groups`. Where the names have no room, it only counts, because a name is never cut.
+/// Names the entries within `room` columns, as in `table Orders, 2 log groups`. Where the names have no room, it only counts,
+/// because a name is never cut.
 fn contents(rows: &[&LeftoverRow<'_>], room: usize) -> String {
     let mut parts = Vec::new();
     let mut logs = 0;

@@ -5,7 +5,7 @@ use ebb_render::actions::with_account;
 
 use crate::screen::Screen;
 
-/// `account` is `None` without `--account`.
+/// Prints the line on the saved data of deployed stacks, if there is any. `account` is `None` without `--account`.
 pub(crate) fn show(saved: &[SavedInStack], account: Option<&str>, screen: &Screen) {
     let Some(mut line) = SavedInStack::line(saved) else { return };
     if let Some(account) = account {

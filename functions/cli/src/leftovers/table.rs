@@ -55,6 +55,7 @@ pub(super) enum TablePurpose {
     Dismissal,
 }
 
+/// Prints the rows as an overview of stacks, by name, or one by one, and then the notes on them.
 pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: TablePurpose, screen: &Screen) {
     // Two entries can differ only by their names in AWS, which the details show at any width of the terminal.
     let with_details = screen.is_verbose || purpose == TablePurpose::Dismissal;
@@ -86,6 +87,7 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: TablePurpose, screen: &Scr
     }
 }
 
+/// Prints a row for each entry, under a heading for its stack.
 fn each_entry(rows: &[LeftoverRow<'_>], purpose: TablePurpose, with_details: bool, screen: &Screen) {
     let head = match purpose {
         TablePurpose::Dismissal => "ONCE DISMISSED",
@@ -105,12 +107,14 @@ fn each_entry(rows: &[LeftoverRow<'_>], purpose: TablePurpose, with_details: boo
         .print(&count(rows.len(), "leftover"), head, |row| status(row.left, purpose, screen), screen);
 }
 
-/// Each life of a stack, and each failed deployment, can leave a resource with the same logical ID.
+/// Says whether two rows have the same name and type. Each life of a stack, and each failed deployment, can leave a resource with
+/// the same logical ID.
 fn has_namesakes(rows: &[LeftoverRow<'_>]) -> bool {
     BTreeSet::from_iter(rows.iter().map(|row| (&row.name, kind(&row.left.entry)))).len() < rows.len()
 }
 
-/// Namesakes share a row with the first of their dates. One that has another fate, such as saved data, keeps a row of its own.
+/// Prints a row for each name and type, with the number of its entries. Namesakes share a row with the first of their dates. One
+/// that has another fate, such as saved data, keeps a row of its own.
 fn by_name(rows: &[LeftoverRow<'_>], screen: &Screen) {
     let date = |row: &LeftoverRow<'_>| row.left.next.as_ref().and_then(Next::deletes_at);
     let key = |row: &LeftoverRow<'_>| {
@@ -133,6 +137,7 @@ fn by_name(rows: &[LeftoverRow<'_>], screen: &Screen) {
     screen.line(screen.paint(Tone::Soft, "Add --verbose to see each with its name in AWS, its date and the reason."));
 }
 
+/// Returns the heading of a row's stack, with its place, its owner and the age of its newest entry.
 fn heading(LeftoverRow { left, newest, account, .. }: &LeftoverRow<'_>, screen: &Screen) -> String {
     let account = account.map_or_else(String::new, |account| format!(", account {account}"));
     let owner = newest.owner.as_ref().map_or_else(String::new, |owner| format!(", {owner}"));
@@ -140,6 +145,7 @@ fn heading(LeftoverRow { left, newest, account, .. }: &LeftoverRow<'_>, screen: 
     format!("{} {}", screen.paint(Tone::Strong, text::display(&left.stack.stack)), screen.paint(Tone::Soft, facts))
 }
 
+/// Returns the text of the column `TYPE`: the short resource type, `final snapshot` or `backups`.
 fn kind(entry: &Entry) -> &str {
     match entry.kind {
         Kind::FinalSnapshot => "final snapshot",
@@ -148,6 +154,7 @@ fn kind(entry: &Entry) -> &str {
     }
 }
 
+/// Returns the last cell of a leftover's row: what happens to it, and why.
 fn status(left: &Leftover, purpose: TablePurpose, screen: &Screen) -> Status {
     if purpose == TablePurpose::Dismissal && left.entry.kind != Kind::PendingDeletion {
         return Status::new("stays in AWS");
@@ -162,6 +169,7 @@ fn status(left: &Leftover, purpose: TablePurpose, screen: &Screen) -> Status {
     Status { short: painted(&outlook, screen), reason: if is_in_details { String::new() } else { outlook.why } }
 }
 
+/// Returns the lines below an entry's row: its name in AWS, and with `--verbose` its reason, ID and link.
 fn details(entry: &Entry, screen: &Screen) -> Vec<String> {
     let mut lines = vec![entry.physical_id.clone()];
     if screen.is_verbose {

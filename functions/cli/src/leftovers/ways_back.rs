@@ -19,7 +19,7 @@ use crate::screen::{Screen, Tone};
 /// An entry of an earlier release does not say how long its key waits.
 const SHORTEST_WAIT: Millis = 7 * DAY;
 
-/// `pattern` can also be the name of one stack.
+/// Puts the ways back of an answer into words and commands. `pattern` can also be the name of one stack.
 pub(super) fn in_words(found: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {
     all_ways_back_in_words(&found.answer.ways_back, pattern, ebb, &found.place.request())
 }
@@ -30,7 +30,8 @@ pub(super) fn needs_no_delete(answer: &Leftovers, is_one_stack: bool) -> bool {
     is_one_stack && has_delete || answer.ways_back.iter().any(|ways| ways.comeback == Comeback::Imported)
 }
 
-/// Without `--verbose`, only the newest key of each logical ID.
+/// Prints when AWS deletes each key that is pending deletion, and how to rescue it. Without `--verbose`, only the newest key of
+/// each logical ID.
 pub(super) fn print_keys(found: &OfPlace<Leftovers>, ebb: &Ebb, screen: &Screen) {
     let account = found.place.target.as_ref().map_or(ebb.home.as_str(), |target| account_of_role(&target.role_arn));
     let mut keys: Vec<&Leftover> =

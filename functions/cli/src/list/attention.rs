@@ -16,6 +16,7 @@ use crate::clock;
 use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
 
+/// Prints the stacks that need attention, grouped by problem and with the commands that help.
 pub(super) fn show(rows: &[StackRow<'_>], ebb: &Ebb, screen: &Screen) {
     let places = Places::among(rows.iter().map(|row| [row.stack.region.as_str(), row.account.unwrap_or_default()]));
     match rows.iter().filter(|row| needs_attention(row.stack)).count() {
@@ -30,7 +31,8 @@ pub(super) fn show(rows: &[StackRow<'_>], ebb: &Ebb, screen: &Screen) {
     }
 }
 
-/// Stacks whose problems have one title can still differ in their causes and their ways out.
+/// Prints problems with the same title under one heading. Stacks whose problems have one title can still differ in their causes
+/// and their ways out.
 fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
     let mut groups = view::group(alike, problems::length(screen));
     if groups.len() > 1 {
@@ -42,7 +44,8 @@ fn print_under_one_heading(title: &str, alike: &[Problem], screen: &Screen) {
     problems::print_groups(&groups, screen);
 }
 
-/// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.
+/// Returns a problem for each statement about the stack that needs attention. A stack can have several problems, and share each
+/// with other stacks. The first one has its commands, and what happens next.
 fn problems_of(StackRow { stack, account, place }: &StackRow<'_>, places: Places, ebb: &Ebb, screen: &Screen) -> Vec<Problem> {
     let (bad, others): (Vec<Statement>, Vec<Statement>) =
         stack_outlook(stack, &clock::when).into_iter().partition(Statement::needs_attention);
@@ -66,6 +69,7 @@ fn problems_of(StackRow { stack, account, place }: &StackRow<'_>, places: Places
     all
 }
 
+/// Returns the lines that explain a statement: the causes of the last teardown if it is about that, or else its reason.
 fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<String> {
     let last = if statement.is_of_last_teardown { stack.last_teardown.as_ref() } else { None };
     match last.map(|last| &last.output) {
@@ -83,6 +87,7 @@ fn causes(statement: &Statement, stack: &ListedStack, screen: &Screen) -> Vec<St
     }
 }
 
+/// Returns the commands that help with a stack, or none if it needs no attention.
 pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextCommand> {
     if !needs_attention(stack) {
         return Vec::new();
@@ -92,6 +97,7 @@ pub fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextComman
     advise(&Situation { now: now(stack, place), ..Situation::new(ebb, request, End::Listed(last)) }).commands
 }
 
+/// Collects what the advice has to know of the stack's present status, such as its lock, keep and protection.
 fn now(stack: &ListedStack, place: &Place) -> Now {
     let last = stack.last_teardown.as_ref();
     let mut with_other_locks = last.and_then(|last| last.request_with_other_locks.clone());

@@ -41,6 +41,7 @@ struct StackRow<'a> {
     place: &'a Place,
 }
 
+/// Runs `ebb list`: prints the matching stacks and what needs attention. Exits with 1 if an account has refused.
 pub(crate) async fn list(args: &ListArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     let searches = args.patterns.iter().map(|word| StackSearch::parse(word)).collect::<Result<Vec<_>, _>>()?;
     let finds = |search: &StackSearch, stack: &ListedStack| search.finds(&stack.stack, stack.owner.as_deref());
@@ -100,6 +101,7 @@ pub(crate) async fn list(args: &ListArgs, app: &App, screen: &Screen) -> Result<
     Ok(answers.tell_refusals(screen))
 }
 
+/// Prints the leftovers that need attention, with their commands.
 fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
     // The leftovers of a stack can be in another region than its state.
     let ebb = advice::brief(&app.global, &app.installation.account, None);
@@ -110,7 +112,7 @@ fn show_calls(answers: &Answers<Stacks>, app: &App, screen: &Screen) {
     calls::show(all, screen);
 }
 
-/// The most urgent first.
+/// Returns a row for each stack of all answers, the most urgent first.
 fn rows(answers: &Answers<Stacks>) -> Vec<StackRow<'_>> {
     let mut rows = Vec::new();
     for OfPlace { account, place, answer } in &answers.found {
@@ -120,6 +122,7 @@ fn rows(answers: &Answers<Stacks>) -> Vec<StackRow<'_>> {
     rows
 }
 
+/// Says where the command has looked: the prefix and the bucket, or the number of accounts.
 fn searched(answers: &Answers<Stacks>) -> String {
     text::display(&match &answers.found[..] {
         [one] => format!("under {}/ in bucket {}", one.answer.prefix, one.answer.bucket),
@@ -127,6 +130,7 @@ fn searched(answers: &Answers<Stacks>) -> String {
     })
 }
 
+/// Returns the warnings about the installation and the notes of all answers, each once.
 fn notes(answers: &Answers<Stacks>, rows: &[StackRow<'_>], app: &App) -> Vec<String> {
     let mut notes = Vec::new();
     if app.installation.paused {
@@ -143,7 +147,7 @@ fn notes(answers: &Answers<Stacks>, rows: &[StackRow<'_>], app: &App) -> Vec<Str
     notes
 }
 
-/// One line for each place.
+/// Prints the answer of one place as a line of JSON, and adds `needsAttention` and `nextCommands` to each stack.
 fn print_json(found: &OfPlace<Stacks>, app: &App, screen: &Screen) {
     let mut all = json!(found.answer);
     for (n, stack) in found.answer.stacks.iter().enumerate() {

@@ -9,6 +9,7 @@ use crate::clock;
 use crate::screen::Screen;
 use crate::table::{ColumnKind, Status, Table, painted};
 
+/// Prints the table of the stacks.
 pub(super) fn show(rows: &[StackRow<'_>], screen: &Screen) {
     Table::new(rows)
         .column(ColumnKind::Name, "STACK", |row| Some(row.stack.stack.clone()))
@@ -20,6 +21,7 @@ pub(super) fn show(rows: &[StackRow<'_>], screen: &Screen) {
         .print(&count(rows.len(), "stack"), "WHAT HAPPENS NEXT", |row| status(row, screen), screen);
 }
 
+/// Returns the last cell of a row: the stack's first problem, or else what happens next and why.
 fn status(row: &StackRow<'_>, screen: &Screen) -> Status {
     let outlook = stack_outlook(row.stack, &clock::when);
     // All else about such a stack follows below the table.

@@ -10,7 +10,7 @@ const MOST: usize = 6;
 const LONGEST: usize = 24;
 const MORE: &str = " and more";
 
-/// Those with the most resources, as many as fit into `room` columns.
+/// Names the outermost constructs with the most resources, as many as fit into `room` columns.
 pub(super) fn within(room: usize, plan: &StackPlan) -> String {
     let mut all = Vec::from_iter(sizes(plan));
     all.sort_by_key(|(_, size)| Reverse(*size));
@@ -28,7 +28,8 @@ pub(super) fn within(room: usize, plan: &StackPlan) -> String {
     String::new()
 }
 
-/// How many resources each has. A logical ID begins with the name of its construct, but does not show where that ends.
+/// Counts the resources of each outermost construct. A logical ID begins with the name of its construct, but does not show where
+/// that ends.
 fn sizes(plan: &StackPlan) -> BTreeMap<String, usize> {
     let names: BTreeSet<String> = plan.resources.iter().map(|one| plan.names.short_name(&plan.stack, &one.id)).collect();
     let mut sizes = BTreeMap::new();

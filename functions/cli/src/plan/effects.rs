@@ -27,6 +27,7 @@ pub(crate) enum Detail {
 }
 
 impl Detail {
+    /// Says whether everything is shown, as with `--verbose`.
     fn is_whole(self) -> bool {
         matches!(self, Detail::All | Detail::WholeOverview)
     }
@@ -61,6 +62,7 @@ struct StackEffect<'a> {
     group: &'a EffectGroup,
 }
 
+/// Prints the effects that are not about what stays, what is lost, or an overridden choice.
 pub(crate) fn print_others(plans: &[StackPlan], detail: Detail, screen: &Screen) {
     print_by_kind(&effects(plans, Part::Other), detail, screen);
 }
@@ -73,7 +75,8 @@ pub(super) fn print_what_is_lost(plans: &[StackPlan], detail: Detail, screen: &S
     print_part("Lost for good", &effects(plans, Part::Lost), detail, screen);
 }
 
-/// Logs alone are not worth the line, and whoever overrides a choice knows the command.
+/// Prints the hint about `ebb save` if data is lost. Logs alone are not worth the line, and whoever overrides a choice knows the
+/// command.
 pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
     let has_data = |effect: &StackEffect<'_>| effect.group.resources.iter().any(|one| !is_log_group(effect.group.kind, one));
     if effects(plans, Part::Lost).iter().any(has_data) && effects(plans, Part::Overridden).is_empty() {
@@ -81,6 +84,7 @@ pub(super) fn print_how_to_save(plans: &[StackPlan], screen: &Screen) {
     }
 }
 
+/// Prints the resources whose saving or dismissal the request overrides, and for one stack the warnings about that.
 pub(super) fn print_overridden(plans: &[StackPlan], detail: Detail, screen: &Screen) {
     print_by_kind(&effects(plans, Part::Overridden), detail, screen);
     if !matches!(detail, Detail::OneStack | Detail::All) {
@@ -102,6 +106,7 @@ fn is_log_group(kind: EffectKind, affected: &Affected) -> bool {
     is_of_implicit_log_group(kind) || affected.resource_type.as_deref() == Some("AWS::Logs::LogGroup")
 }
 
+/// Returns the plans' effects that belong into this part and have any resource.
 fn effects(plans: &[StackPlan], part: Part) -> Vec<StackEffect<'_>> {
     let mut effects = Vec::new();
     for plan in plans {
@@ -112,6 +117,7 @@ fn effects(plans: &[StackPlan], part: Part) -> Vec<StackEffect<'_>> {
     effects
 }
 
+/// Prints the effects under `heading`, or with `--verbose` under a heading for each kind.
 fn print_part(heading: &str, effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     if detail.is_whole() {
         print_by_kind(effects, detail, screen);
@@ -120,6 +126,7 @@ fn print_part(heading: &str, effects: &[StackEffect<'_>], detail: Detail, screen
     }
 }
 
+/// Prints a section for each kind of effect, with its own words as the heading.
 fn print_by_kind(effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     let mut kinds: BTreeMap<(EffectKind, &str), Vec<StackEffect<'_>>> = BTreeMap::new();
     for effect in effects {
@@ -130,6 +137,7 @@ fn print_by_kind(effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     }
 }
 
+/// Prints the heading, and the resources of these effects with their explanations. Log groups may only be counted.
 fn print_section(heading: &str, effects: &[StackEffect<'_>], detail: Detail, screen: &Screen) {
     let is_harmful = effects.iter().any(|effect| effect.group.kind.is_harmful());
     let mut explained: Vec<(Option<String>, Vec<Line>)> = Vec::new();
@@ -167,7 +175,8 @@ fn print_section(heading: &str, effects: &[StackEffect<'_>], detail: Detail, scr
     }
 }
 
-/// An explanation follows the last of its resources. Those without one are last, so that none seems to have that of the next ones.
+/// Joins the groups of lines, each cut to `most`. An explanation follows the last of its resources. Those without one are last,
+/// so that none seems to have that of the next ones.
 fn with_explanations(mut explained: Vec<(Option<String>, Vec<Line>)>, most: usize) -> Vec<Line> {
     explained.sort_by_key(|(why, _)| why.is_none());
     let mut all = Vec::new();
@@ -186,13 +195,15 @@ fn with_explanations(mut explained: Vec<(Option<String>, Vec<Line>)>, most: usiz
 }
 
 impl StackEffect<'_> {
-    /// Log groups would hide the data. But they are often all that a run for leftovers is about.
+    /// Says whether the resource is a log group that the plan counts instead of naming it. Log groups would hide the data. But
+    /// they are often all that a run for leftovers is about.
     fn only_counts(self, affected: &Affected, detail: Detail) -> bool {
         let kind = self.group.kind;
         let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.is_of_leftovers;
         !is_asked_for && matches!(Part::for_effect(kind), Part::Stays | Part::Lost) && is_log_group(kind, affected)
     }
 
+    /// Returns the sentence below an affected resource, or `None` if it has none at this detail.
     fn explanation(self, affected: &Affected, detail: Detail) -> Option<String> {
         match self.group.kind {
             kind if !kind.is_harmful() && detail == Detail::Overview => None,
@@ -202,6 +213,7 @@ impl StackEffect<'_> {
         }
     }
 
+    /// Returns the line of an affected resource: its name, its type and its name in AWS, in an overview after its stack.
     fn line(self, affected: &Affected, detail: Detail, screen: &Screen) -> Line {
         let stack = self.plan.stack.as_str();
         let mut cells = Vec::new();

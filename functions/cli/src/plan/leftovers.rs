@@ -13,6 +13,7 @@ use super::{StackPlan, known_as, place, types};
 use crate::problems;
 use crate::screen::{Screen, Tone};
 
+/// Prints the short plan for a stack's leftovers, and the command that would delete those that stay.
 pub(crate) fn print(plan: &StackPlan, request: &Request, ebb: &Ebb, screen: &Screen) {
     let plans = std::slice::from_ref(plan);
     let lost = affected(plan, Part::Lost);
@@ -46,6 +47,7 @@ pub(crate) fn print(plan: &StackPlan, request: &Request, ebb: &Ebb, screen: &Scr
     offer(&options, staying.len(), request, ebb, screen);
 }
 
+/// Returns the resources that the effects in this part of the plan name.
 fn affected(plan: &StackPlan, part: Part) -> Vec<&Affected> {
     plan.effects.iter().filter(|group| Part::for_effect(group.kind) == part).flat_map(|group| &group.resources).collect()
 }
@@ -59,7 +61,7 @@ fn is_plain(plan: &StackPlan, part: Part) -> bool {
     })
 }
 
-/// `table Orders, 2 log groups`.
+/// Prints `lead` and the resources in one line, as in `table Orders, 2 log groups`. Prints nothing if there are none.
 fn print_names(lead: &str, all: &[&Affected], plan: &StackPlan, screen: &Screen) {
     let mut names = Vec::new();
     let mut logs = 0;
@@ -82,7 +84,8 @@ fn print_names(lead: &str, all: &[&Affected], plan: &StackPlan, screen: &Screen)
     }
 }
 
-/// `options` has an item for each of the `staying` leftovers that an option would delete.
+/// Prints the command that would delete the staying leftovers, too. `options` has an item for each of the `staying` leftovers
+/// that an option would delete.
 fn offer(options: &[&str], staying: usize, request: &Request, ebb: &Ebb, screen: &Screen) {
     let mut request = request.clone();
     request.options.switch_on_fields(options);

@@ -22,6 +22,7 @@ pub(crate) use stack::{StackPlan, known_as, short_names};
 use crate::screen::{Screen, Tone};
 use crate::{problems, table};
 
+/// Prints the whole plan of one stack.
 pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     let part = if plan.is_of_leftovers { "the leftovers of " } else { "" };
     let plans = std::slice::from_ref(plan);
@@ -41,7 +42,8 @@ pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     print_ending(plans, detail, plan.seconds, screen);
 }
 
-/// `seconds` is the usual time of all teardowns. The command has named the stacks `left_out`, too.
+/// Prints one plan for several stacks. `seconds` is the usual time of all teardowns. The command has named the stacks `left_out`,
+/// too.
 pub(crate) fn print_several(plans: &[StackPlan], left_out: &[String], seconds: Option<u64>, screen: &Screen) {
     let plans = together(plans);
     screen.gap();
@@ -60,7 +62,7 @@ pub(crate) fn print_several(plans: &[StackPlan], left_out: &[String], seconds: O
     print_ending(&plans, Detail::Overview, seconds, screen);
 }
 
-/// What follows the table and the warnings of a sweep. Its table has the times.
+/// Prints the effects and totals that follow the table and the warnings of a sweep. Its table has the times.
 pub(crate) fn print_of_sweep(plans: &[StackPlan], screen: &Screen) {
     if plans.is_empty() {
         return;
@@ -84,6 +86,7 @@ fn place(plans: &[StackPlan]) -> Vec<String> {
     facts
 }
 
+/// Prints a row for each stack: how many resources it deletes and retains, and its constructs.
 fn print_rows(plans: &[StackPlan], screen: &Screen) {
     let heads = ["STACK", "DELETE", "RETAIN", "CONSTRUCTS"];
     let names = plans.iter().map(|plan| plan.label.len()).fold(heads[0].len(), usize::max);
@@ -123,7 +126,8 @@ fn print_warnings(plans: &[StackPlan], screen: &Screen) {
     }
 }
 
-/// The warning about retained names is the last one, and is the label of this command.
+/// Prints the command of the view's way back, if it has one. The warning about retained names is the last one, and is the label
+/// of this command.
 pub(crate) fn print_way_back(view: &ResultView, screen: &Screen) {
     if let Some(next) = &view.way_back {
         screen.line(format!("  {}", screen.paint(Tone::Strong, &next.command)));

@@ -39,7 +39,7 @@ impl StackPlan {
         self.confirms && self.kinds_of_warnings.get(warning).is_some_and(|kind| kind.is_vital())
     }
 
-    /// What the output alone tells. It has only the first resources of each effect.
+    /// Makes the plan from the output of a dry run alone, which has only the first resources of each effect.
     pub(crate) fn from_output(output: &RunOutput, view: ResultView) -> StackPlan {
         let found = output.plan.clone().unwrap_or_default();
         let gone = count_of(&output.effects, EffectKind::Gone);
@@ -75,26 +75,30 @@ impl StackPlan {
         self
     }
 
+    /// Returns the resources that the teardown would delete.
     pub(super) fn deleted(&self) -> impl Iterator<Item = &ResourceProgress> {
         self.resources.iter().filter(|one| one.status == Status::Waiting && !one.is_guarded)
     }
 
-    /// `None` if the resources are not known.
+    /// Counts the resources that the teardown would delete, or returns `None` if they are not known.
     pub(super) fn deletes(&self) -> Option<usize> {
         (!self.resources.is_empty() || self.most_deletes == 0).then(|| self.deleted().count())
     }
 
+    /// Counts the resources that the teardown would retain.
     pub(crate) fn retains(&self) -> usize {
         count_of(&self.effects, EffectKind::Retained)
     }
 
-    /// What is equal in all stacks that record the resource.
+    /// Returns the account, region, type and physical ID, which are equal in all stacks that record the resource. `None` if it
+    /// has no physical ID.
     fn identity<'a>(&'a self, resource: &'a ResourceProgress) -> Option<[&'a str; 4]> {
         let physical_id = resource.physical_id.as_deref().filter(|id| !id.is_empty())?;
         Some([self.account.as_str(), self.region.as_str(), resource.resource_type.as_str(), physical_id])
     }
 }
 
+/// Counts the resources that have an effect of this kind.
 fn count_of(effects: &[EffectGroup], kind: EffectKind) -> usize {
     effects.iter().filter(|group| group.kind == kind).map(|group| group.count).sum()
 }
@@ -122,12 +126,13 @@ pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
     parts
 }
 
-/// `resources` are all of a run.
+/// Returns the short name of each resource. `resources` have to be all of a run.
 pub(crate) fn short_names(stack: &str, resources: &[ResourceProgress]) -> ShortNames {
     ShortNames::among(stack, resources.iter().map(|one| Named::new(&one.id, one.construct_path.as_deref())))
 }
 
-/// Two lives of a stack leave resources with the same path, so the plan of leftovers adds their names in AWS.
+/// Returns the short name of a resource. Two lives of a stack leave resources with the same path, so the plan of leftovers adds
+/// their names in AWS.
 pub(crate) fn known_as(resource: &ResourceProgress, stack: &str, names: &ShortNames) -> String {
     let name = names.short_name(stack, &resource.id);
     match resource.physical_id.as_deref() {

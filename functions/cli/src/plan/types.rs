@@ -14,6 +14,7 @@ use crate::table::{self, Line};
 /// How many resources of one type the plan names without `--verbose`.
 const MAX_NAMES: usize = 4;
 
+/// Prints the resources that the teardown deletes: a line for each type, or with `--verbose` for each resource.
 pub(super) fn print(plan: &StackPlan, screen: &Screen) {
     let mut types: BTreeMap<String, Vec<&ResourceProgress>> = BTreeMap::new();
     for resource in plan.deleted() {
@@ -34,6 +35,7 @@ pub(super) fn print(plan: &StackPlan, screen: &Screen) {
     table::print_lines(if screen.is_verbose { "  " } else { "" }, &lines, screen);
 }
 
+/// Returns the line with the number of these resources, their type, and their first names.
 fn line_for_type(kind: &str, resources: &[&ResourceProgress], plan: &StackPlan) -> Line {
     let shown = resources.len().min(MAX_NAMES);
     let mut words = Vec::new();
@@ -47,6 +49,7 @@ fn line_for_type(kind: &str, resources: &[&ResourceProgress], plan: &StackPlan) 
     Line { cells: vec![format!("{:>3}", resources.len()), kind.to_owned()], words, below: Vec::new() }
 }
 
+/// Returns the line with a resource's type, logical ID, construct path and physical ID.
 fn line_for_resource(kind: &str, resource: &ResourceProgress, stack: &str, screen: &Screen) -> Line {
     let mut words = vec![text::display(label::logical_id(stack, &resource.id))];
     words.extend(resource.construct_path.as_deref().map(|path| format!("({})", text::display(path))));

@@ -15,6 +15,7 @@ use crate::screen::Screen;
 const WRITE_AGAIN: &str = "Delete the script, and write a new one";
 const MOST_NAMES: usize = 5;
 
+/// Runs the check `what` of a restore script, and returns 0 if it passes.
 pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     match (what, values) {
         ("steps", [digest]) if *digest == restore.digest() => Ok(0),
@@ -35,12 +36,14 @@ pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen
     }
 }
 
+/// Prints a word that changes whenever someone saves or dismisses the data with this ID, and is empty if it is not saved.
 fn saved(id: &str, restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     let why = "--check saved needs one stack that Ebb knows, and its --stack-region";
     screen.line(restore.saving(id).ok_or_else(|| Error::invalid(why))?);
     Ok(0)
 }
 
+/// Fails if a teardown of the stack has left other data than the script has `known`.
 fn same_data(known: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     let Some(ways) = only_stack(restore)? else { return Ok(0) };
     let stack = &ways.stack;
@@ -53,6 +56,7 @@ fn same_data(known: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     Err(Error::from_result(RunResult::Refused, format!("{why}. {WRITE_AGAIN}. Data that this one has saved stays saved")))
 }
 
+/// Fails unless the stack is deployed with the data of these `ID=NAME` pairs.
 fn restored(imports: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     if is_restored(only_stack(restore)?, &wanted(imports)?) {
         return Ok(0);
@@ -62,7 +66,7 @@ fn restored(imports: &[String], restore: &Restore<'_>) -> Result<ExitCode> {
     Err(Error::from_result(RunResult::Refused, format!("{why}. {WRITE_AGAIN}")))
 }
 
-/// `None` if the stack has no state, no events and no leftovers.
+/// Returns the one stack of the restore, or `None` if it has no state, no events and no leftovers. Fails if there are several.
 fn only_stack<'a>(restore: &Restore<'a>) -> Result<Option<&'a WaysBack>> {
     if restore.stacks.len() > 1 {
         return Err(Error::invalid("this --check is for one stack: name it, and set --stack-region"));
@@ -70,7 +74,7 @@ fn only_stack<'a>(restore: &Restore<'a>) -> Result<Option<&'a WaysBack>> {
     Ok(restore.stacks.first().copied())
 }
 
-/// The physical IDs, by logical ID.
+/// Parses `ID=NAME` pairs into physical IDs by logical ID.
 fn wanted(imports: &[String]) -> Result<BTreeMap<String, String>> {
     let mut wanted = BTreeMap::new();
     for import in imports {
@@ -82,7 +86,8 @@ fn wanted(imports: &[String]) -> Result<BTreeMap<String, String>> {
     Ok(wanted)
 }
 
-/// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes.
+/// Prints the missing imports as the JSON that `cdkd import --resource-mapping-inline` takes. Returns 2 then, and 0 if none is
+/// missing.
 fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
     let missing =
         missing_imports(only_stack(restore)?, &wanted(imports)?).map_err(|why| Error::from_result(RunResult::Refused, why))?;
@@ -93,6 +98,7 @@ fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Resul
     Ok(RunResult::Partial.exit_code())
 }
 
+/// Fails unless cdkd has deployed every stack of the restore.
 fn deployed(restore: &Restore<'_>) -> Result<ExitCode> {
     let mut undeployed = restore.undeployed();
     // A deployed stack has a state, so Ebb would have found it.

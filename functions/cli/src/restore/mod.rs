@@ -35,7 +35,7 @@ pub(crate) struct RestoreArgs {
     at: StackFlags,
 }
 
-/// cdkd ignores a value without a key in silence.
+/// Parses `-c`, which must be `KEY=VALUE`. cdkd ignores a value without a key in silence.
 fn context(text: &str) -> Result<String, &'static str> {
     match text.split_once('=') {
         Some((key, _)) if !key.is_empty() && !key.starts_with('-') => Ok(text.to_owned()),
@@ -43,6 +43,7 @@ fn context(text: &str) -> Result<String, &'static str> {
     }
 }
 
+/// Runs `ebb restore`: writes the script for the named stacks, or with `--check` runs one of its checks.
 pub(crate) async fn restore(args: &RestoreArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
     if let Some(word) = args.stacks.iter().find(|word| word.contains('=')) {
         return Err(Error::invalid(format!("{word} is no stack: write -c before each KEY=VALUE")));
@@ -86,6 +87,7 @@ pub(crate) async fn restore(args: &RestoreArgs, app: &App, screen: &Screen) -> R
     Ok(0)
 }
 
+/// Asks for the ways back of the stacks that a name or pattern means. Fails if a list of leftovers cannot be read.
 async fn ask(name: &str, place: &Place, args: &RestoreArgs, app: &App) -> Result<Vec<WaysBack>> {
     let filter = LeftoverFilter { stacks: Some(name.to_owned()), ..LeftoverFilter::default() };
     filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
@@ -105,6 +107,7 @@ async fn ask(name: &str, place: &Place, args: &RestoreArgs, app: &App) -> Result
     }
 }
 
+/// Returns the error for a name or pattern that means no stack to restore.
 fn no_stack(name: &str, place: &Place, app: &App) -> Error {
     let why = if is_stack_name(name) {
         format!("Ebb knows no stack {name} that it could restore. A nested stack comes back only with its parent")
@@ -116,7 +119,7 @@ fn no_stack(name: &str, place: &Place, app: &App) -> Error {
     Error::from_result(RunResult::StackNotFound, why).with_command("To list what teardowns have left", list)
 }
 
-/// `restore-Shop-pr-42.sh` for `Shop-pr-42-*`.
+/// Returns the name of the script, such as `restore-Shop-pr-42.sh` for `Shop-pr-42-*`.
 fn file_name(stacks: &[String]) -> String {
     let mut words = vec!["restore"];
     for stack in stacks {
@@ -126,7 +129,7 @@ fn file_name(stacks: &[String]) -> String {
     format!("{stem}.sh")
 }
 
-/// An earlier script is the only one that knows what it has saved.
+/// Writes the script, and fails if the file exists. An earlier script is the only one that knows what it has saved.
 fn write_new(file: &str, script: &str) -> Result<()> {
     let written = std::fs::File::create_new(file).and_then(|mut new| new.write_all(script.as_bytes()));
     written.map_err(|why| match why.kind() {
@@ -138,6 +141,7 @@ fn write_new(file: &str, script: &str) -> Result<()> {
     })
 }
 
+/// Prints what the written script restores, and how to run it.
 fn show(restore: &Restore<'_>, file: &str, screen: &Screen) {
     let summary = restore.summary();
     screen.text("", format!("Wrote {file}, which restores {}. Nothing in AWS was changed.", summary.stacks.join(", ")));

@@ -13,6 +13,7 @@ use crate::error::{Error, ExitCode, Result};
 use crate::request::quoting_stack;
 use crate::screen::{Screen, Tone};
 
+/// Shows the data, asks unless `is_agreed`, and ends its saving. Returns 1 if nothing was undone.
 pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, screen: &Screen) -> Result<ExitCode> {
     let stack = request.stack.clone();
     let account = app.account_of(&request.place).to_owned();
@@ -46,6 +47,7 @@ pub(super) async fn undo(request: UndoRequest, is_agreed: bool, app: &App, scree
     Ok(code)
 }
 
+/// Prints each piece of data with what the next teardown does to it after the undo.
 fn print_data(all: &[UndoneData], account: &str, screen: &Screen) {
     screen.text("", screen.paint(Tone::Note, with_account("After the undo, the template decides again", account)));
     for UndoneData { what, physical_id, next_teardown, saved_in, .. } in all {

@@ -59,6 +59,7 @@ impl AddArgs {
     }
 }
 
+/// Runs `ebb schedule add`: shows the preview and any difference, asks, and creates or replaces the schedule.
 pub(super) async fn add(args: &AddArgs, app: &App, screen: &Screen) -> Result<()> {
     let definition = Definition {
         expression: args.when.trim().to_owned(),
@@ -110,7 +111,7 @@ pub(super) async fn add(args: &AddArgs, app: &App, screen: &Screen) -> Result<()
     Ok(())
 }
 
-/// Prints what `new` changes. `None` if the old settings cannot be read.
+/// Prints and returns what `new` changes. `None` if the old settings cannot be read.
 async fn changes(old: &ListedSchedule, new: &Definition, app: &App, screen: &Screen) -> Option<Vec<Change>> {
     let changes = difference(old, new, app).await;
     let changes = changes.inspect_err(|error| screen.warn(format!("the difference cannot be shown: {error}"))).ok()?;
@@ -124,6 +125,7 @@ async fn changes(old: &ListedSchedule, new: &Definition, app: &App, screen: &Scr
     Some(changes)
 }
 
+/// Returns the settings in which `new` differs from the listed schedule, including external IDs.
 async fn difference(listed: &ListedSchedule, new: &Definition, app: &App) -> Result<Vec<Change>> {
     let old = Schedule::listed(listed);
     let mut changes = old.changes(&Schedule::from_definition(new));
@@ -134,6 +136,7 @@ async fn difference(listed: &ListedSchedule, new: &Definition, app: &App) -> Res
     Ok(changes)
 }
 
+/// Creates the schedule in Scheduler, or replaces the `old` one, which stays disabled if it was.
 async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option<&ListedSchedule>, app: &App) -> Result<()> {
     let (partition, account) = (&app.installation.partition, &app.installation.account);
     let machine = if preview.starts == Starts::Sweep { Machine::Sweep } else { Machine::Teardown };

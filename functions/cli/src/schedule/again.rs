@@ -14,7 +14,7 @@ use crate::screen::Screen;
 use crate::sweep::Choice;
 use crate::{advice, lists};
 
-/// `None` if its input is not JSON.
+/// Returns the command that makes the schedule again, or `None` if its input is not JSON.
 pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -> Option<String> {
     // Ebb refuses the age `3m`, which a schedule of 0.9.0 can have. So the printed command has `3min`.
     let input = &with_minutes(Some(&schedule.settings.input).filter(|input| !input.is_null())?);
@@ -38,7 +38,8 @@ pub(super) fn command(listed: &ListedSchedule, schedule: &Schedule, app: &App) -
     Some(if listed.enabled { command } else { format!("{command} && {disable}") })
 }
 
-/// A preview has not asked AWS. This prints the command that does, unless flags cannot say the input.
+/// Prints the command for a dry run of a sweep whose preview has chosen stacks, because a preview has not asked AWS. Prints
+/// nothing if flags cannot say the input.
 pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &Screen) {
     if preview.deletes.is_empty() || preview.starts != Starts::Sweep {
         return;
@@ -50,6 +51,7 @@ pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &S
     screen.command("To check those that it would choose now", &advice::command(&app.global, dry_run));
 }
 
+/// Returns the `Name=value` settings of Ebb's parameters that make this schedule.
 fn parameters(
     listed: &ListedSchedule,
     Schedule { expression, timezone, starts, settings }: &Schedule,
@@ -80,6 +82,7 @@ pub(crate) fn flags(name: &str, input: &Value) -> Option<Vec<String>> {
     (is_same && flags.iter().all(|word| text::display(word) == *word)).then_some(flags)
 }
 
+/// Returns a parser of only those flags that say which stacks a sweep chooses, and how.
 fn definition() -> clap::Command {
     lists::with_commas(Choice::augment_args(clap::Command::new("add").no_binary_name(true)))
 }
@@ -89,6 +92,7 @@ pub(super) fn is_flag(flag: &str) -> bool {
     definition().get_arguments().any(|arg| arg.get_long() == flag.strip_prefix("--"))
 }
 
+/// Returns the words of a command line that make this setting, or none if it is no flag and no pattern.
 fn words(setting: &Setting) -> Vec<String> {
     let Some(flag) = setting.flag() else {
         return if setting.is_pattern() { setting.values.iter().map(plain).collect() } else { Vec::new() };

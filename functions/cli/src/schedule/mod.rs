@@ -67,7 +67,7 @@ impl Maker {
     }
 }
 
-/// Both Scheduler and a sweep take such a name.
+/// Parses the name of a schedule, which both Scheduler and a sweep have to take.
 fn name(text: &str) -> Result<String, &'static str> {
     let fits = (1..=64).contains(&text.len())
         && text.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -76,6 +76,7 @@ fn name(text: &str) -> Result<String, &'static str> {
         .ok_or("write a letter or digit, then letters, digits, dots, hyphens and underscores, 64 at most")
 }
 
+/// Runs a command of `ebb schedule`.
 pub(crate) async fn schedule(command: &ScheduleCommand, app: &App, screen: &Screen) -> Result<ExitCode> {
     match command {
         ScheduleCommand::Add(args) => add::add(args, app, screen).await,
@@ -92,6 +93,7 @@ pub(crate) async fn schedule(command: &ScheduleCommand, app: &App, screen: &Scre
     .map(|()| 0)
 }
 
+/// Asks the installation for the schedules that start it.
 pub(crate) async fn all(app: &App) -> Result<Schedules> {
     app.ask(&Question::Schedules).await
 }
@@ -119,6 +121,7 @@ pub(crate) fn shown(schedule: &ListedSchedule, app: &App) -> String {
     })
 }
 
+/// Says when the schedule starts next, or `never` or `disabled`.
 pub(crate) fn next_start(schedule: &ListedSchedule) -> String {
     schedule.next_start.map_or_else(|| if schedule.enabled { "never" } else { "disabled" }.to_owned(), clock::when)
 }
@@ -136,6 +139,7 @@ fn print_preview(preview: &Preview, said: fn(&str) -> String, screen: &Screen) {
     }
 }
 
+/// Prints the table of the stacks that the schedule would choose.
 fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
     let status = |one: &ChosenStack| {
         let lost = Vec::from_iter(one.lost_data.iter().map(|path| label::short_path(&one.stack, path))).join(", ");
@@ -155,6 +159,7 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
         .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
 }
 
+/// Prints the schedules, their problems, and the sweeps that have a notice.
 async fn list(app: &App, screen: &Screen) -> Result<()> {
     let listed = all(app).await?;
     let starts = |one: &ListedSchedule| {
@@ -185,12 +190,14 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
     Ok(())
 }
 
+/// Returns the error for the schedule of Ebb's parameters, with the command that applies `setting`.
 fn set_by_parameter(name: &str, effect: &str, setting: &str, app: &App) -> Error {
     let configure = advice::ebb(&app.global).configure(&[setting.to_owned()]);
     Error::invalid(format!("{name} is the schedule of Ebb's parameters. If you use the CDK construct, change it there"))
         .with_command(effect, configure)
 }
 
+/// Deletes a schedule in Ebb's group, and tells of its sweeps that still run.
 async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
     // A schedule can be removed also while the installation does not answer.
     let listed = find(&format!("{}/{name}", app.name), app).await.ok();

@@ -17,7 +17,8 @@ pub(super) fn sweep_name(schedule: &ListedSchedule) -> &str {
     input.get("request").unwrap_or(input)["name"].as_str().unwrap_or(&schedule.name)
 }
 
-/// Asks after the change, so that a sweep counts that has started just before it. Adds the sweeps of this `name` to `json`.
+/// Prints the running sweeps of this `name`, and adds them to `json`. It asks after the change, so that a sweep counts that has
+/// started just before it.
 pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, screen: &Screen) {
     let Ok(Schedules { sweeps: Some(mut sweeps), .. }) = all(app).await else {
         screen.warn("Ebb cannot tell whether a sweep of it still runs: `ebb history` shows that, and `ebb stop` stops one");
@@ -28,6 +29,7 @@ pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, s
     (json["sweeps"], json["nextCommands"]) = (json!(sweeps), json!(commands));
 }
 
+/// Prints a running sweep with the command that stops it, and returns that command.
 pub(super) fn show(sweep: &RunningSweep, app: &App, screen: &Screen) -> NextCommand {
     let next = NextCommand { effect: "To stop it".to_owned(), command: command_to_stop(sweep, &advice::ebb(&app.global)) };
     screen.text("", sentence(&sweep.in_words(&clock::when)));

@@ -39,21 +39,24 @@ impl Schedule {
         }
     }
 
+    /// Takes the settings of a schedule that the installation has listed.
     pub(super) fn listed(listed: &ListedSchedule) -> Schedule {
         let ListedSchedule { expression, timezone, starts, settings, .. } = listed.clone();
         Schedule { expression, timezone, starts, settings }
     }
 
-    /// The settings of the schedule itself. A default is none.
+    /// Returns the schedule's own settings: its expression, time zone and window. It leaves out defaults.
     pub(super) fn times(&self) -> Vec<Setting> {
         let timezone = Some(&self.timezone).filter(|zone| *zone != "UTC" && !zone.is_empty());
         flat("", &json!({"when": self.expression, "timezone": timezone, "windowMinutes": self.settings.window_minutes}))
     }
 
+    /// Returns the schedule's own settings and those of its input.
     pub(super) fn all(&self) -> Vec<Setting> {
         [self.times(), settings_in_input(&self.settings.input)].concat()
     }
 
+    /// Returns the settings that `new` changes, adds or removes.
     pub(super) fn changes(&self, new: &Schedule) -> Vec<Change> {
         let (before, after) = (self.all(), new.all());
         let find = |all: &[Setting], field: &str| all.iter().find(|one| one.field == field).cloned();
@@ -83,7 +86,8 @@ pub(super) fn changed_ids(old: &Definition, new: &Definition) -> Vec<Change> {
     schedule.all().into_iter().filter(Setting::is_hidden).filter(is_changed).map(change).collect()
 }
 
-/// Two inputs that mean the same have the same settings, though maybe in another order.
+/// Returns the fields of an input that have an effect, in a normal form. Two inputs that mean the same have the same settings,
+/// though maybe in another order.
 pub(super) fn settings_in_input(input: &Value) -> Vec<Setting> {
     let mut request = input.get("request").unwrap_or(input).clone();
     let Some(fields) = request.as_object_mut() else { return Vec::new() };
@@ -108,6 +112,7 @@ pub(super) fn settings_in_input(input: &Value) -> Vec<Setting> {
     flat("", &request)
 }
 
+/// Returns a setting for each value in the JSON, named by its path. It leaves out `null`, `false`, 0 and empty lists.
 fn flat(path: &str, value: &Value) -> Vec<Setting> {
     let inner = |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
     match value {
@@ -121,12 +126,14 @@ fn flat(path: &str, value: &Value) -> Vec<Setting> {
     }
 }
 
+/// Returns a string without its quotes, and any other value as JSON.
 pub(super) fn plain(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
 impl Setting {
-    /// The flag of `ebb schedule add` that would set it. A flag is the field's name in kebab case, but for these.
+    /// Returns the flag of `ebb schedule add` that would set it, or `None` for the name and the patterns. Most flags are the
+    /// field's name in kebab case.
     pub(super) fn flag(&self) -> Option<String> {
         let name = match self.field.as_str() {
             "name" | "select.stacks" | "select.names" => return None,
@@ -141,10 +148,12 @@ impl Setting {
         Some(format!("--{}", name.chars().map(kebab).collect::<String>()))
     }
 
+    /// Says whether it is an external ID, which the installation has replaced with a placeholder.
     pub(super) fn is_hidden(&self) -> bool {
         self.values == [HIDDEN_ID]
     }
 
+    /// Says whether it has the names or patterns of stacks, which need no flag.
     pub(super) fn is_pattern(&self) -> bool {
         ["select.stacks", "select.names"].contains(&self.field.as_str())
     }
@@ -161,12 +170,14 @@ impl Setting {
         }
     }
 
+    /// Returns its values with commas, safe for a terminal.
     pub(super) fn shown(&self) -> String {
         Vec::from_iter(self.values.iter().map(|value| text::display(&plain(value)))).join(", ")
     }
 }
 
 impl Change {
+    /// Returns the cells of its row in the table of changes.
     pub(super) fn row(&self) -> Vec<String> {
         let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| "not set".to_owned());
         vec![self.setting.clone(), shown(&self.before), shown(&self.after)]

@@ -15,6 +15,7 @@ use crate::table;
 const OF_PARAMETERS: &str =
     "This is the schedule of Ebb's parameters. If you use the CDK construct, change the schedule in your CDK app.";
 
+/// Runs `ebb schedule show`: prints the settings, and the command that makes the schedule again.
 pub(super) async fn show(listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
     let schedule = Schedule::listed(listed);
     let (input, starts) = (schedule.settings.input.to_string(), schedule.starts);

@@ -15,6 +15,7 @@ use crate::error::{Error, Result};
 use crate::screen::Screen;
 use crate::{advice, clock};
 
+/// Enables or disables a schedule, and prints what follows from that. Refuses to change one outside Ebb's group.
 pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App, screen: &Screen) -> Result<()> {
     let (name, enables) = (shown(listed, app), state == ScheduleState::Enabled);
     let (verb, result) = if enables { ("enable", "Enabled") } else { ("disable", "Disabled") };
@@ -62,6 +63,7 @@ pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App,
     Ok(())
 }
 
+/// Reads the schedule from Scheduler, with the caller's own rights.
 pub(super) async fn get(listed: &ListedSchedule, app: &App) -> Result<GetScheduleOutput> {
     let call = aws_sdk_scheduler::Client::new(&app.config).get_schedule().group_name(&listed.group).name(&listed.name);
     call.send().await.map_err(|error| app.failed("scheduler:GetSchedule", &error))
@@ -71,6 +73,7 @@ fn millis(at: &DateTime) -> Option<Millis> {
     at.to_millis().ok()?.try_into().ok()
 }
 
+/// Converts what Scheduler has stored into the form in which the installation previews a schedule.
 pub(super) fn definition(stored: &GetScheduleOutput, starts: Starts) -> Definition {
     let window = stored.flexible_time_window().and_then(|window| window.maximum_window_in_minutes());
     Definition {
@@ -84,7 +87,8 @@ pub(super) fn definition(stored: &GetScheduleOutput, starts: Starts) -> Definiti
     }
 }
 
-/// An update replaces every member, so all are sent again.
+/// Writes the schedule back with this state. A rate without a future start date gets `next_start` as that. An update replaces
+/// every member, so all are sent again.
 async fn update(stored: GetScheduleOutput, state: ScheduleState, next_start: Option<Millis>, app: &App) -> Result<()> {
     // A rate counts from its start date, and would start at once without one. A date that is over says nothing any more.
     let is_rate = stored.schedule_expression().is_some_and(|expression| expression.starts_with("rate("));

@@ -103,6 +103,7 @@ impl Choice {
         if is_alone { self.input.as_deref() } else { None }
     }
 
+    /// Returns the request's options, place and accounts as JSON, without its name and `select`.
     fn fields(&self) -> Value {
         let mut request = Request { options: self.options.options(), ..self.place.without_account().request() }.to_json();
         let accounts = self.place.accounts();
@@ -116,6 +117,7 @@ impl Choice {
         request
     }
 
+    /// Returns the request's `select` as the flags set it. Fails if `--tag` names a key twice.
     fn select(&self) -> Result<Value> {
         let mut tags = Map::new();
         for (key, value) in self.tag.iter().map(|tag| tag.split_once('=').unwrap_or((tag, "*"))) {
@@ -139,6 +141,7 @@ impl Choice {
     }
 }
 
+/// Reads and checks the input of a sweep in the file of `--input`.
 fn read(path: &Path) -> Result<SweepInput> {
     let text = file::read(path)?;
     let notice_hours = check(&text).map_err(|error| file::wrong(path, error.message))?.notice_hours;
@@ -146,6 +149,7 @@ fn read(path: &Path) -> Result<SweepInput> {
     Ok(SweepInput { request: input.get("request").unwrap_or(&input).clone(), notice_hours })
 }
 
+/// Parses the input of a sweep, and checks its locations.
 fn check(input: &str) -> ebb_model::Result<SweepRequest> {
     let request = SweepRequest::parse(input)?;
     request.locations("cdkd").map(|_| request)

@@ -35,7 +35,8 @@ pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &Ap
     Ok(())
 }
 
-/// Whoever approves a plan sees every warning about another stack or about data.
+/// Replaces the output's vital warnings with `all`, if the output is cut and these are complete. So whoever approves a plan sees
+/// every warning about another stack or about data.
 fn add_vital(output: &mut SweepOutput, all: Vec<WarningGroup>) {
     let shown = output.warning_groups.iter().take_while(|group| group.kind.is_vital()).count();
     if output.more.get(WarningGroup::MORE_VITAL).is_some_and(|more| all.len() >= shown + more) {
@@ -44,7 +45,7 @@ fn add_vital(output: &mut SweepOutput, all: Vec<WarningGroup>) {
     }
 }
 
-/// How many stacks the sweep tears down after a yes.
+/// Counts the stacks that the sweep tears down after a yes. Fails if the plan lacks some of the chosen stacks.
 pub(super) fn to_delete(plan: &SweepOutput) -> Result<usize> {
     if plan.stacks.len() < plan.counts.chosen {
         let (known, all) = (plan.stacks.len(), plan.counts.chosen);

@@ -47,6 +47,7 @@ pub(crate) struct SweepArgs {
     choice: Choice,
 }
 
+/// Runs `ebb sweep`: plans and asks unless `--yes` is set, and then starts and follows the sweep.
 pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut input = args.choice.input(&args.name)?;
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);

@@ -23,6 +23,7 @@ pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
     format!("Waiting until the notice ends {}{for_stacks}", clock::when(until))
 }
 
+/// Prints the announced stacks, the end of the notice, and how to keep a stack or stop the sweep.
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
     let part = ebb_engine::sweep::leftovers::words_before_count(&show::options(&execution.request));
     let heading = format!("It announces {part}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));

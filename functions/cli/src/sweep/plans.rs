@@ -18,7 +18,7 @@ use crate::screen::Screen;
 /// Each question starts a function, and a new account may run only ten of them.
 const AT_ONCE: usize = 4;
 
-/// Empty unless `output` is that of a dry run.
+/// Reads the plan of each stack that the sweep would tear down. Empty unless `output` is that of a dry run.
 pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, screen: &Screen) -> Vec<StackPlan> {
     let _busy = screen.busy("Reading the plans of the stacks");
     let locations = locations(request, app);
@@ -38,16 +38,18 @@ pub(super) async fn read(output: &SweepOutput, request: &Value, app: &App, scree
     plans
 }
 
+/// Says whether the stack loses more data than is named, because its plan is unread and the sweep's output is cut.
 pub(super) fn lacks_lost_data(stack: &StackReport, plan: &StackPlan) -> bool {
     plan.resources.is_empty() && stack.losses.is_empty() && (stack.lacks_lost_data || is_cut(&stack.lost_data))
 }
 
+/// Returns the stacks that a dry run would tear down, or none for any other output.
 pub(crate) fn torn_down(output: &SweepOutput) -> Vec<&StackReport> {
     let is_plan = output.result == RunResult::DryRun;
     output.stacks.iter().filter(|stack| is_plan && stack.plan.outlook.is_some_and(Outlook::is_torn_down)).collect()
 }
 
-/// With the roles that the installation has assumed.
+/// Returns the request's locations with the roles that the installation has assumed, or none if it is invalid.
 fn locations(request: &Value, app: &App) -> Vec<Location> {
     let Ok(mut sweep) = SweepRequest::parse(&request.to_string()) else { return Vec::new() };
     sweep.partition = Some(app.installation.partition.clone());
@@ -61,6 +63,7 @@ fn locations(request: &Value, app: &App) -> Vec<Location> {
     locations
 }
 
+/// Asks for the record of the stack's dry run, and adds it to what the sweep's output tells. An error is ignored.
 async fn plan_from_record(stack: &StackReport, question: Option<Question>, app: &App) -> StackPlan {
     let Some(question) = question else { return plan_from_report(stack) };
     // Without the record, the plan still counts all that loses data, and its totals say "up to".
@@ -68,7 +71,7 @@ async fn plan_from_record(stack: &StackReport, question: Option<Question>, app: 
     plan_from_report(stack).with_record(&record.resources, &record.effects)
 }
 
-/// `None` if no dry run has made a plan for the stack.
+/// Returns the question for the record of the stack's dry run, or `None` if no dry run has made a plan for it.
 fn question(stack: &StackReport, request: &Value, locations: &[Location]) -> Option<Question> {
     let (Some(run_id), Some(_)) = (stack.run_id.clone(), stack.plan.guarded) else { return None };
     let n = stack.location.unwrap_or(0);

@@ -56,14 +56,16 @@ struct Teardown {
 }
 
 impl Teardown {
-    /// Those that run are in the order of their starts, and the others in that of their ends. `listed` has the latest start first.
+    /// Returns the teardowns that this sweep has started. Those that run are in the order of their starts, and the others in that
+    /// of their ends. `listed` has the latest start first.
     fn among(listed: &[ExecutionListItem], sweep_id: &str) -> Vec<Teardown> {
         let mut items = Vec::from_iter(listed.iter().rev());
         items.sort_by_key(|item| item.stop_date);
         items.into_iter().filter_map(|item| Teardown::from_listed(item, sweep_id)).collect()
     }
 
-    /// Its name is `{sweep}-{location}.{number}-{stack}`.
+    /// Returns the teardown, or `None` if this sweep has not started the execution. Its name is
+    /// `{sweep}-{location}.{number}-{stack}`.
     fn from_listed(item: &ExecutionListItem, sweep_id: &str) -> Option<Teardown> {
         let name = item.name().strip_prefix(SWEEP_DRY_RUN_PREFIX).unwrap_or(item.name());
         let (_, stack) = name.strip_prefix(sweep_id)?.strip_prefix('-')?.split_once('-')?;
@@ -90,7 +92,8 @@ impl<'a> SweepDisplay<'a> {
         self.execution.request["dryRun"] == true
     }
 
-    /// The end of the sweep says everything, so an error here only hides the progress.
+    /// Asks how far the sweep is, and shows what is new. The end of the sweep says everything, so an error here only hides the
+    /// progress.
     pub(super) async fn look(&mut self) {
         if self.started.is_none() {
             self.started = self.read_start().await;
@@ -112,7 +115,8 @@ impl<'a> SweepDisplay<'a> {
         }
     }
 
-    /// The last teardowns end together with the sweep. A log that has a line for the others gets theirs, too.
+    /// Prints the ends that a pipe has not had yet. The last teardowns end together with the sweep. A log that has a line for the
+    /// others gets theirs, too.
     pub(super) async fn finish(&mut self) {
         if !self.screen.is_live()
             && !self.ended.is_empty()
@@ -124,6 +128,7 @@ impl<'a> SweepDisplay<'a> {
         }
     }
 
+    /// Reads the sweep's ID and the end of its notice, or returns `None` if Step Functions does not say them yet.
     async fn read_start(&self) -> Option<Started> {
         let own = executions::describe(self.app, &self.execution.arn).await.ok()??;
         let hours = own.input["noticeHours"].as_u64().filter(|hours| *hours > 0 && !self.is_plan());
@@ -131,6 +136,7 @@ impl<'a> SweepDisplay<'a> {
         Some(Started { sweep_id: run_id(&own.arn, own.started_at), notice_until })
     }
 
+    /// Returns the sweep's teardowns among the latest 1,000 executions, or none after an error.
     async fn teardowns(&self, sweep_id: &str) -> Vec<Teardown> {
         let call = self.app.sfn.list_executions().state_machine_arn(self.app.machine(Machine::Teardown)).max_results(1000);
         let Ok(listed) = call.send().await else { return Vec::new() };
@@ -141,6 +147,8 @@ impl<'a> SweepDisplay<'a> {
         self.choice.as_deref().unwrap_or_default()
     }
 
+    /// Asks which stacks the sweep has chosen, and shows and stores them. It does nothing while an account may still choose in
+    /// time.
     async fn read_choice(&mut self, has_begun: bool, notice_until: Option<Millis>) {
         let question = Question::SweepChoice { execution: self.execution.arn.clone() };
         let Ok(SweepChoice { stacks, unread }) = self.app.ask(&question).await else { return };
@@ -166,6 +174,7 @@ impl<'a> SweepDisplay<'a> {
         self.choice = Some(stacks);
     }
 
+    /// Records a line for each teardown that has newly ended, and prints it if the output is not live.
     async fn show_ends(&mut self, ended: &[Teardown]) {
         let new: Vec<&Teardown> = ended.iter().filter(|one| !self.ended.contains(&one.arn)).collect();
         let lines = join_all(new.iter().map(|one| self.end(one))).await;
@@ -179,7 +188,7 @@ impl<'a> SweepDisplay<'a> {
         }
     }
 
-    /// `None` if Step Functions does not say yet why a teardown has failed.
+    /// Returns the line on how a teardown has ended, or `None` if Step Functions does not say yet why it has failed.
     async fn end(&self, teardown: &Teardown) -> Option<String> {
         let line = |tone: Tone, word: &str, rest: &str| format!("  {}  {}{rest}", self.screen.paint(tone, word), teardown.stack);
         if self.is_plan() {
@@ -200,6 +209,7 @@ impl<'a> SweepDisplay<'a> {
         })
     }
 
+    /// Prints the new waits of the running teardowns, unless the sweep is a dry run.
     async fn show_waits(&mut self, running: &[Teardown]) {
         let deleting = if self.is_plan() { &[] } else { running };
         let teardowns = deleting.iter().map(|one| (one.arn.as_str(), one.stack.as_str()));
@@ -209,6 +219,7 @@ impl<'a> SweepDisplay<'a> {
         }
     }
 
+    /// Updates the live lines: how many teardowns have ended, which ones run, and the latest ends.
     fn show_running(&self, running: &[Teardown]) {
         let (done, doing) = if self.is_plan() { ("checked", "checking") } else { ("ended", "tearing down") };
         // A stack of a cycle can have two teardowns.
@@ -226,7 +237,7 @@ impl<'a> SweepDisplay<'a> {
     }
 }
 
-/// With the region and the account only where stacks differ in them.
+/// Returns the stacks' names, with the region and the account only where stacks differ in them.
 fn names(stacks: &[ChosenBySweep]) -> Vec<String> {
     let places = Places::among(stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
     stacks.iter().map(|one| text::display(&format!("{}{}", one.stack, places.suffix(&one.region, &one.account)))).collect()

@@ -33,10 +33,12 @@ pub(super) fn selection(request: &Value, screen: &Screen) {
     screen.text("", format!("The sweep chooses {}.", choice_in_words(&options(request), &locations(request))));
 }
 
+/// Returns the options of a sweep's request, or the defaults if it is invalid.
 pub(super) fn options(request: &Value) -> ebb_model::Options {
     SweepRequest::parse(&request.to_string()).map(|request| request.options).unwrap_or_default()
 }
 
+/// Returns the locations of a sweep's request with cdkd's prefix as the default, or none if it is invalid.
 fn locations(request: &Value) -> Vec<Location> {
     SweepRequest::parse(&request.to_string()).and_then(|request| request.locations(USUAL_PREFIX)).unwrap_or_default()
 }
@@ -68,7 +70,7 @@ pub(crate) fn end(end: SweepEnd, request: &Value, global: &Global, screen: &Scre
     code
 }
 
-/// With `--yes`, no plan has named it.
+/// Prints the data that the sweep has deleted. With `--yes`, no plan has named it.
 fn deleted_data(output: &SweepOutput, screen: &Screen) {
     let mut rows = Vec::new();
     for Entry { stacks, text, .. } in view::sweep::deleted_data(output) {
@@ -80,6 +82,7 @@ fn deleted_data(output: &SweepOutput, screen: &Screen) {
     }
 }
 
+/// Returns the view of a sweep's output for the terminal. That of a dry run lacks the effects, which are printed separately.
 pub(super) fn view(
     output: &SweepOutput,
     ended: &Ended<SweepOutput>,
@@ -99,6 +102,7 @@ pub(super) fn view(
     view_for(ebb, problems::length(screen), &output, ended, request)
 }
 
+/// Returns the view of a sweep's output, with commands that `ebb` writes.
 fn view_for(ebb: Ebb, length: Length, output: &SweepOutput, ended: &Ended<SweepOutput>, request: &Value) -> ResultView {
     let execution = &ended.execution;
     // The age of leftovers counts from the sweep's start. From now, a command would cover those that were too young for it.
@@ -151,6 +155,7 @@ pub(super) fn stacks(view: &ResultView, output: &SweepOutput, screen: &Screen) {
     }
 }
 
+/// Prints a row for each chosen stack, with its plan or its result.
 fn table(view: &ResultView, screen: &Screen) {
     let head = if view.is_plan { "PLAN" } else { "RESULT" };
     Table::new(&view.stacks)
@@ -165,6 +170,7 @@ fn table(view: &ResultView, screen: &Screen) {
         .print(&count(view.stacks.len(), "stack"), head, |line| status(line, view.is_plan, screen), screen);
 }
 
+/// Returns the last cell of a stack's row. In a plan, a stack that would be deleted also has its time and its order.
 fn status(StackLine { outcome, words, stack }: &StackLine, is_plan: bool, screen: &Screen) -> Status {
     let mut status = Status::new(screen.paint(outcome.tone().into(), words));
     // The reasons of the others follow below the table.

@@ -24,7 +24,7 @@ pub(crate) struct Deleted {
 }
 
 impl Deleted {
-    /// `None` for any other end.
+    /// Returns the end of a teardown that has deleted its stack or has finished with its leftovers, or `None` for any other end.
     pub(crate) fn from_end(ended: &Ended, request: &Request, plan: Option<&StackPlan>, global: &Global) -> Option<Deleted> {
         let mut view = show::view(ended, request, global);
         if view.is_plan || ![Outcome::Deleted, Outcome::LeftoversDeleted, Outcome::NoLeftoverDeleted].contains(&view.outcome) {
@@ -43,7 +43,7 @@ impl Deleted {
         is_plain && self.view.saving.is_empty() && !screen.is_verbose
     }
 
-    /// `width` is that of the longest name.
+    /// Prints one line for the deleted stack, and then its warnings and snapshots. `width` is that of the longest name.
     pub(crate) fn print_row(&self, width: usize, took: Millis, screen: &Screen) {
         let name = &self.view.name;
         let resources = count(self.output.counts.unwrap_or_default().deleted, "resource");
@@ -61,7 +61,7 @@ impl Deleted {
     }
 }
 
-/// `named` is the number of all stacks of the command.
+/// Prints what the teardowns have left in AWS, and the command that lists it. `named` is the number of all stacks of the command.
 pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, screen: &Screen) {
     let leaving: Vec<&Deleted> =
         all.iter().filter(|one| !one.output.still_in_aws.is_empty() || one.output.has_earlier_leftovers).collect();
@@ -83,6 +83,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     }
 }
 
+/// Prints the line that counts what is still in AWS, unless nothing is.
 pub(crate) fn print_tally(tally: &Tally, are_all_deleted: bool, screen: &Screen) {
     if !tally.is_empty() {
         screen.gap();
@@ -91,7 +92,8 @@ pub(crate) fn print_tally(tally: &Tally, are_all_deleted: bool, screen: &Screen)
     }
 }
 
-/// `ebb leftovers` takes one name or pattern. It only lists, so the pattern may match other stacks, too.
+/// Returns the only name, or the common start of several with a `*`. `ebb leftovers` takes one name or pattern. It only lists, so
+/// the pattern may match other stacks, too.
 fn pattern(names: &[&str]) -> String {
     let mut start = names.first().copied().unwrap_or_default().to_owned();
     while !names.iter().all(|name| name.starts_with(start.as_str())) {

@@ -48,6 +48,7 @@ pub(super) struct Ends<'a> {
 }
 
 impl StackStage<'_> {
+    /// Returns the exit code of the stack's end, or 0 if it has not ended.
     fn exit_code(&self) -> ExitCode {
         if let Stage::Ended(ended) = &*self.stage.borrow() { ended.output.exit_code } else { 0 }
     }
@@ -106,6 +107,7 @@ impl<'a> Ends<'a> {
         }
     }
 
+    /// Records and prints the end of the stack `n`. If no teardown of it has started, one may first record its refusal.
     pub(super) async fn end(&self, n: usize, mut ended: Ended) {
         if self.entries[n].is_untouched() {
             Box::pin(self.steps.record_refusal(self.entries[n].request, &mut ended)).await;
@@ -114,10 +116,13 @@ impl<'a> Ends<'a> {
         self.end_on(if has_nothing_to_start { Occasion::NothingToStart } else { self.occasion }, n, ended);
     }
 
+    /// Records and prints the end of the stack `n`, with the advice for this occasion.
     pub(super) fn end_on(&self, occasion: Occasion, n: usize, ended: Ended) {
         self.set(n, Stage::Ended(self.tell(n, ended, occasion).into()));
     }
 
+    /// Prints the end of the stack `n` in full, or as a row if it is one of several and deleted. Returns it with the JSON for
+    /// programs.
     fn tell(&self, n: usize, ended: Ended, occasion: Occasion) -> Ended {
         let Steps { global, screen, .. } = self.steps;
         let entry = &self.entries[n];
@@ -136,6 +141,7 @@ impl<'a> Ends<'a> {
         ended
     }
 
+    /// Returns the end as that of a deleted stack, without the warnings of its shown plan. `None` for any other end.
     fn deleted(&self, entry: &StackStage<'_>, ended: &Ended) -> Option<Deleted> {
         let shown = self.steps.shown.borrow();
         Deleted::from_end(ended, entry.request, shown.get(entry.request.stack.as_str()), self.steps.global)
@@ -145,6 +151,7 @@ impl<'a> Ends<'a> {
         matches!(*self.entries[n].stage.borrow(), Stage::Ended(_))
     }
 
+    /// Returns the worst exit code of the stacks that have ended.
     pub(super) fn exit_code(&self) -> ExitCode {
         self.entries.iter().map(StackStage::exit_code).fold(0, worse)
     }
@@ -156,7 +163,7 @@ impl<'a> Ends<'a> {
         }
     }
 
-    /// Returns the stage before.
+    /// Sets the stage of the stack `n`, prints the JSON whose turn has come, and returns the stage before.
     fn set(&self, n: usize, stage: Stage) -> Stage {
         let before = self.entries[n].stage.replace(stage);
         if self.entries.len() > 1 {
@@ -166,14 +173,15 @@ impl<'a> Ends<'a> {
         before
     }
 
-    /// A stack that waits comes right after the one that it waits for.
+    /// Returns the stack whose line of JSON is next, or `None` if all are printed. A stack that waits comes right after the one
+    /// that it waits for.
     fn next_in_json(&self) -> Option<&StackStage<'a>> {
         let stays = |&other: &usize| self.entries[other].is_printed.get() && self.entries[other].exit_code() != 0;
         let open = || self.entries.iter().filter(|entry| !entry.is_printed.get());
         open().find(|entry| entry.consumers.iter().any(stays)).or_else(|| open().next())
     }
 
-    /// Returns whether it has any.
+    /// Prints the stack's line of JSON, and returns whether it has one yet.
     fn print_json(&self, entry: &StackStage<'_>) -> bool {
         match &*entry.stage.borrow() {
             Stage::LeftRunning(json) => self.steps.screen.json(json),
@@ -184,6 +192,7 @@ impl<'a> Ends<'a> {
         true
     }
 
+    /// Prints the closing table, with the result of each stack.
     fn print_table(&self) {
         let Steps { global, screen, .. } = self.steps;
         let is_plan = self.steps.mode == Mode::OnlyPlan;

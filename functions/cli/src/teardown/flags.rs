@@ -105,7 +105,7 @@ impl TeardownFlags {
     }
 }
 
-/// A plan lists names with a space after each comma.
+/// Removes the spaces around each item. A plan lists names with a space after each comma.
 fn trimmed(items: &[String]) -> Vec<String> {
     items.iter().map(|item| item.trim().to_owned()).collect()
 }
@@ -121,7 +121,8 @@ const SWEEP_OPTIONS: [RequestOption; 7] = [
     RequestOption::SkipFinalSnapshot,
 ];
 
-/// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
+/// Returns the error for a pattern in place of a stack, with the command for the dry run of a sweep. The advice repeats all that
+/// narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Request, at: &PlaceFlags, global: &Global) -> Error {
     let part = if request.is_of_leftovers() { "the leftovers of " } else { "" };
     let error = Error::invalid("STACK is one name, not a pattern");

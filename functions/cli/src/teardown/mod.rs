@@ -106,7 +106,8 @@ fn are_several(requests: &[Request]) -> bool {
     requests.len() > 1 && !requests.iter().any(Request::is_of_leftovers)
 }
 
-/// `None` for one stack, for leftovers, and if the dry runs do not show which stacks need each other.
+/// Makes the first dry runs, refuses slips in the arguments, and returns the stacks in their order. `None` for one stack, for
+/// leftovers, and if the dry runs do not show which stacks need each other.
 async fn in_order<'a>(steps: &'a Steps<'a>, requests: &'a [Request]) -> Result<Option<Several<'a>>> {
     let first = FirstPlans::make(steps, requests).await?;
     steps.refuse_slips(requests, &first).await?;

@@ -69,6 +69,7 @@ impl<'a> TeardownDisplay<'a> {
         }
     }
 
+    /// Sets whether the progress is shown alone, among that of other stacks, or not at all.
     pub(super) fn with_voice(self, voice: Voice) -> Self {
         if voice == Voice::AmongOthers {
             self.live.is_about(&self.stack);
@@ -84,6 +85,7 @@ impl<'a> TeardownDisplay<'a> {
         self.lists_all() && end.counts != Some(Counts { deleted, retained, skipped, failed, blocked })
     }
 
+    /// Says whether each settled resource gets a line: in a pipe or with `--verbose`, unless the voice is silent.
     fn lists_all(&self) -> bool {
         self.voice != Voice::Silent && (!self.screen.is_live() || self.screen.is_verbose)
     }
@@ -109,7 +111,7 @@ impl<'a> TeardownDisplay<'a> {
         self.update(progress);
     }
 
-    /// An error hides the progress, but not the end.
+    /// Shows the progress, or what the teardown waits for. An error hides the progress, but not the end.
     pub(crate) fn update(&mut self, progress: Result<Option<RunProgress>>) {
         match progress {
             Ok(Some(progress)) => self.show(&progress),
@@ -129,6 +131,7 @@ impl<'a> TeardownDisplay<'a> {
         }
     }
 
+    /// Prints the resources that have newly settled and the new waits, and updates the bar.
     fn show(&mut self, RunProgress { resources, left_ms, .. }: &RunProgress) {
         let screen = self.screen;
         self.names = short_names(&self.stack, resources);
@@ -167,6 +170,7 @@ impl<'a> TeardownDisplay<'a> {
         self.live.show(&lines);
     }
 
+    /// Prints the line of a settled resource.
     fn print(&self, resource: &ResourceProgress) {
         let (tone, word) = match resource.status {
             Status::Deleted => (Tone::Good, "deleted "),

@@ -48,6 +48,7 @@ pub(crate) struct Plan {
 }
 
 impl Route {
+    /// Returns the route by event if `--app-account` is not the caller's account, or else finds the installation.
     /// `answer_timeout` is in seconds.
     pub(crate) async fn find(global: &Global, answer_timeout: u64) -> Result<Route> {
         let config = aws::config(global).await?;
@@ -60,7 +61,8 @@ impl Route {
         Ok(Route::Direct(App::with(config, global).await?.into()))
     }
 
-    /// For a caller who may have only the operator's policy, which allows no query.
+    /// Returns the route like `find`, but asks the installation nothing, for a caller who may have only the operator's policy,
+    /// which allows no query.
     pub(crate) async fn without_query(global: &Global) -> Result<Route> {
         let config = aws::config(global).await?;
         let caller = aws::caller(&config).await?;
@@ -89,7 +91,7 @@ impl Route {
         }
     }
 
-    /// A sender means a stack of its own account, never one of the same name in Ebb's.
+    /// Returns the place that the flags name. A sender means a stack of its own account, never one of the same name in Ebb's.
     pub(crate) fn place(&self, flags: &PlaceFlags) -> Result<Place> {
         match (flags.place(self.home())?, self) {
             (Place { target: None, .. }, Route::ByEvent(sender)) => flags.place_in(&sender.caller.account, self.home()),
@@ -97,12 +99,13 @@ impl Route {
         }
     }
 
-    /// Adds the role.
+    /// Sets the request's role to that of the flags or of the sender's account, if there is one.
     pub(crate) fn complete(&self, request: &mut Request, flags: &PlaceFlags) -> Result<()> {
         request.target = self.place(flags)?.target.or(request.target.take());
         Ok(())
     }
 
+    /// Makes a dry run of the request, and reads its resources and effects. If it cannot read these, it only warns.
     pub(crate) async fn plan(&self, request: &Request, screen: &Screen) -> Result<Plan> {
         let _busy = screen.busy(format!("Making the plan for {}", request.stack));
         let request = Request { dry_run: true, ..request.clone() };
@@ -126,7 +129,7 @@ impl Route {
         Ok(Plan { ended, resources, effects })
     }
 
-    /// `None` if it has started and the caller does not wait.
+    /// Starts a teardown and returns its end, or `None` if it has started and the caller does not wait.
     pub(crate) async fn tear_down(&self, request: &Request, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
         match self.run(request, wait, Voice::Alone, screen).await? {
             Followed::Ended(ended) => Ok(Some(*ended)),
@@ -171,6 +174,7 @@ impl Plan {
     }
 }
 
+/// Asks for the record of a dry run. `None` if it has none, or the output does not name the run.
 async fn planned(app: &App, request: &Request, output: RunOutput) -> Result<Option<RunProgress>> {
     let RunOutput { stack: Some(stack), region: Some(region), run_id: Some(run_id), .. } = output else { return Ok(None) };
     app.ask(&Question::Plan { place: Place::from_request(request), stack: StackRef { stack, region }, run_id }).await
@@ -186,6 +190,7 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
     Ok(())
 }
 
+/// Starts the execution, and lets an early end of the command say that it continues.
 async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> {
     let request = execution.teardown_request();
     let stack = request.stack.as_str();
@@ -198,6 +203,7 @@ async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> 
     started
 }
 
+/// Prints that the execution has started, and how to follow and stop it if the command does not wait.
 fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     let what = match execution.machine {
         Machine::Teardown if execution.teardown_request().is_of_leftovers() => {
@@ -212,6 +218,7 @@ fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     }
 }
 
+/// Returns the line of JSON for an execution that the command does not wait for.
 pub(super) fn started_json(execution: &str, request: &Value) -> Value {
     let mut json = json!({"result": "Started", "exitCode": 0, "message": "it runs in AWS", "execution": execution});
     ["stack", "region", "name"].into_iter().for_each(|field| set(&mut json, field, &request[field]));
@@ -223,6 +230,7 @@ pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) ->
     follow_with(Voice::Alone, execution, app, screen).await
 }
 
+/// Shows the progress of a teardown in this voice until it ends, and warns of risks to the data that it saves.
 async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
     let request = execution.teardown_request();
     let stack = request.stack.as_str();

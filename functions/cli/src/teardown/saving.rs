@@ -24,6 +24,7 @@ impl Steps<'_> {
         self.screen.unsaved(request.stack.as_str(), if has_started { words.not_known() } else { words.nothing_saved() });
     }
 
+    /// With `--yes`, starts a teardown that deletes nothing, to save the data of a refused stack or to record its refusal.
     /// `--yes` has confirmed the request, so its data is saved although its plan has `ended` the command. A pipeline may not run
     /// `ebb save`, but it may start a teardown.
     ///
@@ -44,7 +45,7 @@ impl Steps<'_> {
         }
     }
 
-    /// The command's own `refusal` stands, with what the teardown that has `recorded` it has saved.
+    /// Adds to the command's own `refusal` what the teardown that has `recorded` it has saved. Warns if that teardown has failed.
     pub(super) fn add_recorded(&self, request: &Request, recorded: &Ended, refusal: &mut Ended) {
         refusal.output.saving = recorded.output.saving.clone().or(refusal.output.saving.take());
         if recorded.is(RunResult::Error) {
@@ -52,6 +53,7 @@ impl Steps<'_> {
         }
     }
 
+    /// Warns that the teardown which only records a refusal has failed.
     fn warn_of_failure(&self, request: &Request, why: &str) {
         let stack = request.stack.as_str();
         let saves = if request.retain_resources.is_empty() { "" } else { " and saves its data" };
@@ -59,6 +61,7 @@ impl Steps<'_> {
     }
 }
 
+/// Says whether a teardown after this refused plan would save data that is not saved yet.
 fn would_save(plan: &RunOutput) -> bool {
     match &plan.saving {
         Some(saving) => !saving.unsaved.is_empty() && !plan.refusal.is_some_and(|refusal| refusal.is_guardrail()),

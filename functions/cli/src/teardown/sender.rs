@@ -52,11 +52,13 @@ impl Sender {
         Sender { config, caller, app_name: app_name.to_owned(), app_account: app_account.to_owned(), answer_timeout }
     }
 
+    /// Returns the ARN of the installation's event bus.
     fn bus(&self) -> String {
         let Sender { caller, app_name, app_account, config, .. } = self;
         format!("arn:{}:events:{}:{app_account}:event-bus/{app_name}", caller.partition, aws::region(config))
     }
 
+    /// Sends the request of a dry run as an event, and waits for its end.
     pub(super) async fn plan(&self, request: &Request) -> Result<Ended> {
         self.ask(request.to_json(), None).await?.end(async |_| {}).await
     }
@@ -92,6 +94,7 @@ impl Sender {
             .map(|record| RunProgress::from_record(&record, None, record.at)))
     }
 
+    /// Sends the request as an event, and follows the teardown in the sender's bucket as long as `wait` says.
     pub(super) async fn run(&self, request: &Request, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
         let stack = request.stack.as_str();
         let began = clock::now();
@@ -119,7 +122,8 @@ impl Sender {
         Ok(Followed::Ended(ended.into()))
     }
 
-    /// Without the execution's ARN there is no stop to print, because one by name could hit a namesake.
+    /// Returns what to say if the command ends before the teardown. Without the execution's ARN there is no stop to print,
+    /// because one by name could hit a namesake.
     fn goes_on(&self, stack: &str, execution: Option<&str>) -> GoesOn {
         let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
         let (effect, command) = match execution {
@@ -168,11 +172,13 @@ impl Sender {
         }
     }
 
+    /// Finds the state buckets of the sender's account in which the answer can arrive.
     async fn buckets(&self, request: &Request) -> Result<Vec<OwnBucket>> {
         let region = request.region.as_deref().unwrap_or(aws::region(&self.config));
         OwnBucket::find_state_buckets(&self.config, &self.caller.account, request.bucket.clone(), region, GRANT).await
     }
 
+    /// Puts the event on the installation's bus. Fails if the bus does not take it.
     async fn send(&self, detail: &Value) -> Result<()> {
         let (bus, account) = (self.bus(), &self.caller.account);
         let entry = PutEventsRequestEntry::builder().event_bus_name(&bus).source("ebb.cli").detail_type("Ebb Teardown Requested");
@@ -184,6 +190,7 @@ impl Sender {
         Err(Error { code: Some(code.to_owned()), ..Error::new(format!("{bus} did not take the request ({code}): {fix}")) })
     }
 
+    /// Returns the error for an answer that has not come in time, with the likely causes.
     fn no_answer(&self, role: &str, buckets: &[OwnBucket]) -> Error {
         let (account, buckets) =
             (&self.caller.account, Vec::from_iter(buckets.iter().map(|bucket| bucket.name.as_str())).join(" or "));
@@ -201,6 +208,7 @@ impl Sender {
 }
 
 impl Asked {
+    /// Reads the answer again until it has the output, and calls `meanwhile` between the reads.
     async fn end(&self, mut meanwhile: impl AsyncFnMut(&OwnBucket)) -> Result<Ended> {
         let (began, mut answer) = (clock::now(), self.answer.clone());
         let mut answered = began;
@@ -225,7 +233,7 @@ impl Asked {
     }
 }
 
-/// The answer, and which of the buckets has it.
+/// Returns the answer at `key` and the position of the first bucket that has it, or `None` if none has.
 async fn find(buckets: &[OwnBucket], key: &str) -> Result<Option<(usize, Answer)>> {
     for (n, bucket) in buckets.iter().enumerate() {
         if let Some(body) = bucket.get(key).await? {

@@ -17,7 +17,7 @@ use crate::plan::effects::{self, Detail};
 use crate::screen::{Screen, Tone};
 use crate::{advice, problems};
 
-/// `None` if the installation has refused to make a plan.
+/// Returns what the command prints of a dry run, or `None` if the installation has refused to make a plan.
 pub(crate) fn stack_plan(plan: &Plan, request: &Request, global: &Global) -> Option<StackPlan> {
     let output = &plan.ended.output;
     if output.plan.is_none() || output.result != RunResult::DryRun {
@@ -30,7 +30,8 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Request, global: &Global) -> Opt
     Some(known.with_record(&plan.resources, &plan.effects))
 }
 
-/// Prints nothing if the installation has refused to make a plan.
+/// Prints the plan of one stack, or why its teardown would be refused. Prints nothing if the installation has refused to make a
+/// plan.
 pub(crate) fn plan(plan: &Plan, request: &Request, global: &Global, screen: &Screen) {
     let Some(known) = stack_plan(plan, request, global) else { return };
     let view = &known.view;
@@ -69,6 +70,7 @@ pub(crate) fn view(ended: &Ended, request: &Request, global: &Global) -> ResultV
     view_on(Occasion::End, ended, request, global)
 }
 
+/// Returns the view of an end with the advice for this occasion, in full only with `--verbose`.
 fn view_on(occasion: Occasion, ended: &Ended, request: &Request, global: &Global) -> ResultView {
     let output = &ended.output;
     let ebb = in_terminal(ended, request, global);
@@ -82,12 +84,13 @@ pub(super) fn in_terminal(ended: &Ended, request: &Request, global: &Global) -> 
     advice::brief(global, ended.home(), advice::found_region(request, ended.output.region.as_deref()))
 }
 
-/// The final snapshots and the backups that a teardown has left.
+/// Prints the final snapshots and the backups that a teardown has left.
 pub(super) fn copies(output: &RunOutput, view: &ResultView, screen: &Screen) {
     let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
     effects::print_others(&[StackPlan::from_output(output, view.clone())], detail, screen);
 }
 
+/// Prints the warnings of the view.
 fn warnings(view: &ResultView, screen: &Screen) {
     for warning in &view.warnings {
         screen.warn(warning);
@@ -102,7 +105,7 @@ pub(crate) fn end(ended: Ended, request: &Request, global: &Global, screen: &Scr
     ended.output.exit_code
 }
 
-/// The same, but it returns the complete JSON instead of printing it.
+/// Prints how a teardown or a dry run ended, like `end`, but returns the complete JSON instead of printing it.
 pub(crate) fn end_in_words(ended: Ended, request: &Request, occasion: Occasion, global: &Global, screen: &Screen) -> Ended {
     let (output, code) = (&ended.output, ended.output.exit_code);
     let view = view_on(occasion, &ended, request, global);
@@ -154,6 +157,7 @@ pub(super) fn for_programs(mut ended: Ended, request: &Request, occasion: Occasi
     ended
 }
 
+/// Prints the command that saves the report, or from another account where it is. Prints nothing without a report.
 fn report(output: &RunOutput, global: &Global, screen: &Screen) {
     let Some(object) = output.report.as_ref().and_then(|files| files.html.as_deref()) else { return };
     match output.run_id.as_deref() {

@@ -10,6 +10,7 @@ use crate::advice;
 use crate::error::{Error, Result};
 
 impl Steps<'_> {
+    /// Fails if a word after a list flag is a resource and no stack, or if the IDs in the flags do not fit every stack.
     pub(super) async fn refuse_slips(&self, requests: &[Request], first: &FirstPlans<'_>) -> Result<()> {
         for bare in self.global.bare_words.iter().filter(|bare| is_resource_id(&bare.word)) {
             for request in requests.iter().filter(|request| request.stack.as_str() != bare.word) {
@@ -33,7 +34,8 @@ impl Steps<'_> {
         Ok(())
     }
 
-    /// With any other result, the stack's teardown is refused before it looks at the ID.
+    /// Says whether a dry run that retains `id` finds such a resource in the stack. With any other result, the stack's teardown
+    /// is refused before it looks at the ID.
     async fn has_resource(&self, request: &Request, id: &str) -> Result<bool> {
         let request = Request { retain_resources: vec![id.to_owned()], confirm_resources: Vec::new(), ..request.clone() };
         let ended = self.dry_run(request).await?.ended;

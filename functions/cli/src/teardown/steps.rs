@@ -65,19 +65,22 @@ pub(super) struct Ready {
 }
 
 impl Steps<'_> {
+    /// Says whether teardowns start without a plan.
     pub(super) fn is_blind(&self) -> bool {
         self.mode == Mode::Blind
     }
 
+    /// Makes a dry run of the request. With `--yes`, its refusal counts as that of the teardown.
     pub(super) async fn plan(&self, request: &Request) -> Result<Plan> {
         self.dry_run_with(request.clone(), self.mode == Mode::Yes).await
     }
 
-    /// Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
+    /// Makes a dry run of the request. Unlike that of a [plan](Self::plan), its refusal does not count as that of a teardown.
     pub(super) async fn dry_run(&self, request: Request) -> Result<Plan> {
         self.dry_run_with(request, false).await
     }
 
+    /// Makes a dry run whose context says whether it stands for a teardown, and whether the stack is one of several.
     async fn dry_run_with(&self, mut request: Request, is_plan_of_teardown: bool) -> Result<Plan> {
         request.context.is_plan_of_teardown = is_plan_of_teardown;
         request.context.is_one_of_several = self.has_several;
@@ -89,6 +92,7 @@ impl Steps<'_> {
         plan.view.outcome == Outcome::Deleted && !self.screen.is_verbose
     }
 
+    /// Prints the plan unless its row in the overview is enough, and remembers it unless it is refused.
     fn print(&self, plan: &Plan, request: &Request, layout: Layout) {
         let Some(known) = show::stack_plan(plan, request, self.global) else { return };
         if layout == Layout::Alone || !self.is_row_enough(&known) {
@@ -160,7 +164,8 @@ impl Steps<'_> {
         Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }.into()))
     }
 
-    /// Nobody should type the name for a teardown that the lock will refuse.
+    /// Returns the refusal if the command would ask although the plan has found the stack locked. Nobody should type the name for
+    /// a teardown that the lock will refuse.
     pub(super) fn lock_refusal(&self, plan: &Plan, request: &Request) -> Option<Ended> {
         if self.mode == Mode::Ask { refused_by_lock(&plan.ended, request) } else { None }
     }
@@ -170,6 +175,7 @@ impl Steps<'_> {
         foreseen(&plan.ended, request) == 0 && self.lock_refusal(plan, request).is_none()
     }
 
+    /// Asks for the stack's name, and fails after any other answer. Does nothing unless the mode is `Ask`.
     pub(super) async fn confirm(&self, request: &Request) -> Result<()> {
         if self.mode != Mode::Ask {
             return Ok(());

@@ -6,7 +6,7 @@ use ebb_model::{Millis, Result, StackRef, is_region, is_stack_name};
 use ebb_service::overview::site::Site;
 use ebb_store::{keys_under, try_at_once};
 
-/// A keep that cannot be read counts, because it never expires.
+/// Returns the stacks under the site's prefix that are kept `now`. A keep that cannot be read counts, because it never expires.
 pub(super) async fn kept_stacks(site: &Site, now: Millis) -> Result<Vec<StackRef>> {
     let folder = kept_folder(&site.prefix);
     let mut stacks = Vec::new();
@@ -27,7 +27,8 @@ pub(super) async fn kept_stacks(site: &Site, now: Millis) -> Result<Vec<StackRef
     Ok(kept)
 }
 
-/// `None` for an object that `ebb release` cannot remove, and for the keep of a longer prefix.
+/// Returns the stack that the object `key` keeps. `None` for an object that `ebb release` cannot remove, and for the keep of a
+/// longer prefix.
 fn stack_in_key(key: &str, folder: &str) -> Option<StackRef> {
     let (stack, region) = key.strip_prefix(folder)?.strip_suffix(".json")?.split_once('/')?;
     if !is_stack_name(stack) || !is_region(region) {

@@ -21,6 +21,7 @@ pub(super) struct Asked<'a> {
     pub(super) is_for_restore: bool,
 }
 
+/// Returns the leftovers that the question chooses, with their forecasts, the ways back and the saved data.
 pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -> Result<Leftovers> {
     let Asked { stack, region, filter, dates, is_for_restore } = asked;
     let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);

@@ -44,11 +44,13 @@ pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation
     })
 }
 
+/// Parses `resources,stacks,reserved`. Returns `None` if a part is missing, or one of the first two is no number.
 fn concurrency(text: &str) -> Option<Concurrency> {
     let mut numbers = text.split(',').map(|number| number.parse::<u32>().ok());
     Some(Concurrency { resources: numbers.next()??, stacks: numbers.next()??, reserved: numbers.next()? })
 }
 
+/// Answers one question of the command as JSON. An error is a part of the reply.
 pub async fn handle(payload: Value, installation: &Installation, deps: &OverviewDeps) -> Value {
     command::reply(payload, async |question| {
         let question = read(question).map_err(|failure| RunResult::InvalidRequest.because(failure.message))?;
@@ -57,6 +59,7 @@ pub async fn handle(payload: Value, installation: &Installation, deps: &Overview
     .await
 }
 
+/// Passes the question to the module that knows its answer, and returns that as JSON.
 async fn answer(question: Question, installation: &Installation, deps: &OverviewDeps) -> Result<Value> {
     Ok(match question {
         Question::Installation => {
@@ -97,10 +100,12 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
     })
 }
 
+/// Opens the state bucket of a place, through its role if it has one.
 async fn open(place: &Place, region: Option<&str>, deps: &OverviewDeps) -> Result<OpenPlace> {
     OpenPlace::open(place, region, "query", &deps.services, &deps.guardrails).await
 }
 
+/// Says what to change if the place's role lacks rights of this version. `None` if it lacks none, or the place has no role.
 async fn role_advice(place: &Place, deps: &OverviewDeps) -> Result<Option<String>> {
     let Some(target) = &place.target else { return Ok(None) };
     place.check()?;
@@ -108,6 +113,7 @@ async fn role_advice(place: &Place, deps: &OverviewDeps) -> Result<Option<String
     role_rights::advice(&*deps.services.accounts, target, "query").await
 }
 
+/// Tests with temporary objects what Ebb needs of the bucket, and warns of missing versioning and of harmful lifecycle rules.
 async fn check_bucket(OpenPlace { mut found, bucket, prefix, .. }: OpenPlace) -> BucketCheck {
     let folder = format!("ebb/selftest/{:016x}", fastrand::u64(..));
     let outcomes = conformance::checks(&*bucket, &folder).await;

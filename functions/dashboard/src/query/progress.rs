@@ -12,7 +12,7 @@ use ebb_store::record;
 
 use super::open;
 
-/// `None` until the teardown has passed its check.
+/// Returns the run of a teardown from the execution of its keeper, or `None` until the teardown has passed its check.
 pub(super) async fn run_of(execution: &str, deps: &OverviewDeps) -> Result<Option<Run>> {
     let arn = ExecutionArn::parse(execution);
     let arn = arn.ok_or_else(|| RunResult::InvalidRequest.because("`execution` is not the ARN of an execution"))?;
@@ -22,11 +22,13 @@ pub(super) async fn run_of(execution: &str, deps: &OverviewDeps) -> Result<Optio
     Ok(Some(*run))
 }
 
+/// Returns what the teardown waits for, or `None` if it does not wait or has not passed its check.
 pub(super) async fn wait(execution: &str, deps: &OverviewDeps) -> Result<Option<Wait>> {
     let Some(run) = run_of(execution, deps).await? else { return Ok(None) };
     ebb_service::progress::wait(&run, deps).await
 }
 
+/// Returns the progress of a teardown, or `None` until it has a run record.
 pub(super) async fn for_teardown(execution: &str, deps: &OverviewDeps) -> Result<Option<RunProgress>> {
     let Some(run) = run_of(execution, deps).await? else { return Ok(None) };
     let bucket = deps.services.accounts.bucket(&run).await?;
@@ -35,7 +37,8 @@ pub(super) async fn for_teardown(execution: &str, deps: &OverviewDeps) -> Result
     Ok(Some(RunProgress::from_record(&recorded.record, graph.as_ref(), deps.services.clock.now())))
 }
 
-/// A dry run has no keeper, so the caller says where its record is.
+/// Returns the resources and effects of a dry run, or `None` if its record is missing or cannot be parsed. A dry run has no
+/// keeper, so the caller says where its record is.
 pub(super) async fn for_dry_run(
     place: &Place,
     stack: &StackRef,

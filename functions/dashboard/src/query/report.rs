@@ -18,6 +18,8 @@ const PAGE: &str = ".report.html";
 /// So many run records are read at the same time.
 const BATCH: usize = 8;
 
+/// Returns the page of a report. For a stack without a run's ID, that is its latest teardown since its deployment, or else its
+/// latest run.
 pub(super) async fn page(place: &Place, of: &ReportOf, deps: &OverviewDeps) -> Result<Page> {
     let (place, key, what) = match of {
         ReportOf::Stack { stack, region, run_id } => {
@@ -51,7 +53,7 @@ pub(super) async fn page(place: &Place, of: &ReportOf, deps: &OverviewDeps) -> R
     Ok(Page { object, html: String::from_utf8_lossy(&page.body).into_owned() })
 }
 
-/// The keys under `folder` that end in `file`. The ID of a run begins with its start.
+/// Returns the keys under `folder` that end in `file`, the latest run first. The ID of a run begins with its start.
 async fn latest_first(bucket: &dyn Bucket, folder: &str, file: &str) -> Result<Vec<String>> {
     let mut keys = keys_under(bucket, folder).await?;
     keys.retain(|key| key.ends_with(file));
@@ -99,6 +101,7 @@ struct RunOfRecord {
     dry_run: bool,
 }
 
+/// Says whether the report `page` is that of a dry run. `false` also if its record is missing or cannot be parsed.
 async fn is_plan(bucket: &dyn Bucket, page: &str) -> Result<bool> {
     let record = bucket.get(&format!("{}.json", page.trim_end_matches(PAGE))).await?;
     Ok(record.and_then(|record| serde_json::from_slice::<Record>(&record.body).ok()).is_some_and(|record| record.run.dry_run))

@@ -10,6 +10,7 @@ use ebb_store::try_at_once;
 
 use super::open;
 
+/// Lists the stacks of a place, and its leftovers that need attention.
 pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &OverviewDeps) -> Result<Stacks> {
     let Some(site) = unless_hub(Site::open(place, deps).await, place, deps)? else { return Ok(without_bucket(place, deps)) };
     let (stacks, calls) = tokio::join!(list::stacks(&site, dates_for, deps), list::calls::open(&site, deps));
@@ -21,6 +22,7 @@ pub(super) async fn all(place: &Place, dates_for: Option<&[String]>, deps: &Over
     Ok(stacks)
 }
 
+/// Returns the empty list for an account without a state bucket, with a note that says so.
 fn without_bucket(place: &Place, deps: &OverviewDeps) -> Stacks {
     let account = deps.settings.account.clone();
     Stacks {
@@ -36,6 +38,7 @@ fn without_bucket(place: &Place, deps: &OverviewDeps) -> Stacks {
     }
 }
 
+/// Returns the regions in which the stack has state, each with its lock. `region` leaves out the others.
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &OverviewDeps) -> Result<Vec<FoundStack>> {
     place.check_stack(stack, region)?;
     let place = &open(place, region, deps).await?;

@@ -15,6 +15,7 @@ use ebb_store::at_once;
 
 use super::sweep_plan::open_location;
 
+/// Returns the stacks that a running sweep has chosen, cut to its limits, and how many locations have no readable choice yet.
 pub(super) async fn answer(execution: &str, deps: &OverviewDeps) -> Result<SweepChoice> {
     if ExecutionArn::parse(execution).is_none() {
         return Err(RunResult::InvalidRequest.because("`execution` is not the ARN of an execution"));
@@ -60,7 +61,8 @@ struct LocationChoice {
     spared: BTreeMap<StackRef, String>,
 }
 
-/// `None` if it is not written yet, or cannot be read. The end of the sweep says why.
+/// Reads what the sweep has chosen in the location `n`. `None` if it is not written yet, or cannot be read. The end of the sweep
+/// says why.
 async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &OverviewDeps) -> Option<LocationChoice> {
     let location = sweep.locations.get(n)?;
     let place = match open_location(location, deps).await {

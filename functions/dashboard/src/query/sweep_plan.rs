@@ -15,7 +15,8 @@ use super::open;
 /// The most entries of each list in an answer, which can have 6 MB.
 const MAX_STACKS: usize = 1000;
 
-/// `input` is that of the sweep. A location that cannot be read adds nothing: the output says how many stacks there are.
+/// Reads the stacks and the vital warnings of a sweep or its dry run from all its locations. `input` is that of the sweep. A
+/// location that cannot be read adds nothing: the output says how many stacks there are.
 pub(super) async fn stacks(input: &str, sweep_id: &str, deps: &OverviewDeps) -> Result<PlannedStacks> {
     if !is_run_id(sweep_id) {
         return Err(RunResult::InvalidRequest.because("`sweepId` is not the ID of a sweep"));
@@ -38,12 +39,14 @@ pub(super) async fn stacks(input: &str, sweep_id: &str, deps: &OverviewDeps) -> 
     Ok(all)
 }
 
+/// Opens the state bucket of a sweep's location.
 pub(super) async fn open_location(location: &Location, deps: &OverviewDeps) -> Result<OpenPlace> {
     let Location { target, bucket, prefix, select, .. } = location.clone();
     open(&Place { bucket, prefix: Some(prefix), target }, select.regions.first().map(String::as_str), deps).await
 }
 
-/// A dry run has a plan, which is what binds the sweep after it. Any other sweep has only its report.
+/// Reads the stacks of the sweep's location `n`. A dry run has a plan, which is what binds the sweep after it. Any other sweep
+/// has only its report.
 async fn read(sweep: &Sweep, n: usize, location: &Location, deps: &OverviewDeps) -> Result<PlannedStacks> {
     let place = open_location(location, deps).await?;
     let report = place.bucket.get(&sweep.report_key(n)).await?;

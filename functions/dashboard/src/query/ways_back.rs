@@ -45,6 +45,7 @@ pub(super) async fn stacks(
     Ok(stacks)
 }
 
+/// Returns the ways back of each stack. Unless it `is_for_restore`, it leaves out the regions in which no stack has advice.
 /// `open` are the entries of the `lists` that people see.
 pub(super) async fn for_stacks(
     stacks: &BTreeSet<StackRef>,
@@ -77,7 +78,7 @@ pub(super) async fn for_stacks(
     Ok(all)
 }
 
-/// Those that no state records. They are hidden, but still have their names and their data.
+/// Returns the stack's dismissed entries that no state records. They are hidden, but still have their names and their data.
 async fn dismissed(stack: &StackRef, list: &List, site: &Site, deps: &OverviewDeps) -> Result<Vec<Entry>> {
     let mut as_open = List::default();
     as_open

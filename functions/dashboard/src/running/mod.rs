@@ -18,7 +18,8 @@ use crate::widget::bar;
 
 const MAX_ACTIVE: usize = 5;
 
-/// An error of the state bucket costs only details, because a person may need Stop most of all then.
+/// Renders the widget with the running sweeps and teardowns. An error of the state bucket costs only details, because a person
+/// may need Stop most of all then.
 pub(crate) async fn running(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let mut errors = Vec::new();
     let site = or_nothing(deps.location_if_any().await, &mut errors);
@@ -46,6 +47,7 @@ pub(crate) async fn running(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<
     })
 }
 
+/// Returns the value, or after an error the default, and then adds the message to `errors`.
 fn or_nothing<T: Default>(read: Result<T>, errors: &mut Vec<String>) -> T {
     read.unwrap_or_else(|error| {
         errors.push(error.message);
@@ -65,6 +67,7 @@ async fn waits(Teardown { run, progress, .. }: &Teardown, widget: &Widget<'_>, d
         .collect()
 }
 
+/// Renders a running teardown: its progress, its waits, and the button that stops it.
 fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
     let run = &teardown.run;
     html! {
@@ -87,6 +90,7 @@ fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
     }
 }
 
+/// Renders the resources that are being deleted, with their times.
 fn active(progress: &TeardownProgress) -> Markup {
     html! {
         @if !progress.active.is_empty() {
@@ -104,6 +108,7 @@ fn active(progress: &TeardownProgress) -> Markup {
     }
 }
 
+/// Renders the link to the execution in the AWS console, or nothing if the ARN gives none.
 fn execution(arn: &str) -> Markup {
     html! { @if let Some(link) = links::execution(arn) { a href=(link) target="_blank" { "Execution" } } }
 }

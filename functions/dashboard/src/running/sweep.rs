@@ -15,7 +15,8 @@ use crate::stop;
 
 const MAX_STACKS: usize = 10;
 
-/// `chosen` is what it will still delete in Ebb's own bucket, if that is known. `has_others` says that it sweeps elsewhere, too.
+/// Renders a running sweep with its stacks and the button that stops it. `chosen` is what it will still delete in Ebb's own
+/// bucket, if that is known. `has_others` says that it sweeps elsewhere, too.
 pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: bool, widget: &Widget<'_>) -> Markup {
     let run = RunToStop::sweep(sweep);
     let stacks: Vec<&Chosen> = chosen.iter().flat_map(|one| &one.stacks).collect();
@@ -51,7 +52,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
     }
 }
 
-/// `until` is the end of its notice, while that lasts.
+/// Says how many stacks the sweep deletes, and when. `until` is the end of its notice, while that lasts.
 fn title(sweep: &Sweep, stacks: Option<usize>, until: Option<String>) -> String {
     let what =
         [leftovers::words_before_count(&sweep.options), &stacks.map_or_else(|| "stacks".to_owned(), |n| count(n, "stack"))]

@@ -13,7 +13,7 @@ pub async fn at_once<F: Future>(work: impl IntoIterator<Item = F>) -> Vec<F::Out
     stream::iter(work).buffered(AT_ONCE).collect().await
 }
 
-/// The same for futures that can fail. All of them run to their end; the result is the first error.
+/// Runs all futures to their end, and returns their results in order, or else the first error.
 pub async fn try_at_once<T, E>(work: impl IntoIterator<Item = impl Future<Output = Result<T, E>>>) -> Result<Vec<T>, E> {
     at_once(work).await.into_iter().collect()
 }

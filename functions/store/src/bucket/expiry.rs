@@ -18,7 +18,7 @@ pub async fn threat_to_savings(bucket: &dyn Bucket) -> Result<Option<String>> {
     threat(bucket, "what records a saving", overlaps).await
 }
 
-/// The same for the keep in the object `key`, which is `needed` from its write on.
+/// Says why the keep in the object `key`, which is `needed` from its write on, may not last. `None` if it does.
 pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, needed: Range<Millis>) -> Result<Option<String>> {
     let ends_it = |rule: &ExpiryRule| {
         let expires_at = match rule.expiry {
@@ -30,6 +30,8 @@ pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, needed: Range
     threat(bucket, "the keep before its end", ends_it).await
 }
 
+/// Describes the first lifecycle rule that `is_threat` to `what`, or that Ebb may not read the rules. `None` if there is no such
+/// rule.
 async fn threat(bucket: &dyn Bucket, what: &str, is_threat: impl Fn(&ExpiryRule) -> bool) -> Result<Option<String>> {
     let rules = match bucket.expiry_rules().await {
         Err(error) if error.kind == BucketErrorKind::Denied => {

@@ -29,16 +29,19 @@ enum Twice {
 }
 
 impl Twice {
+    /// Says whether a request with this condition may be sent twice: only one without any may.
     fn for_condition(when: &When) -> Twice {
         if matches!(when, When::Always) { Twice::IsHarmless } else { Twice::Misleads }
     }
 }
 
 impl<'a> Patient<'a> {
+    /// Wraps the bucket, so that it repeats requests for `PATIENCE` from now.
     pub fn with(bucket: &'a dyn Bucket, clock: &'a dyn Clock) -> Self {
         Patient { bucket, clock, until: clock.now().saturating_add(PATIENCE) }
     }
 
+    /// Sends the request, and repeats it while S3 is unavailable, or after an unknown outcome if `twice` is harmless.
     async fn send<T, F>(&self, twice: Twice, request: impl Fn() -> F) -> Result<T, BucketError>
     where
         F: Future<Output = Result<T, BucketError>>,

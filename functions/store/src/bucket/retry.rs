@@ -12,7 +12,7 @@ pub async fn retry_transient<T, F: Future<Output = Result<T>>>(clock: &dyn Clock
     retry_while(clock, is_transient, request).await
 }
 
-/// The same for an answer that is no `Result`.
+/// Calls `request` until `is_transient` is false for its answer, or until all tries are used. Returns the last answer.
 pub async fn retry_while<T, F: Future<Output = T>>(
     clock: &dyn Clock,
     is_transient: impl Fn(&T) -> bool,

@@ -8,6 +8,7 @@ pub async fn purge(bucket: &dyn Bucket, key: &str) -> Option<String> {
     purge_listed(bucket, key, bucket.versions(key).await).await
 }
 
+/// Deletes the noncurrent ones among these `versions` of `key`. Returns a warning if it cannot, or if their listing has failed.
 pub(crate) async fn purge_listed(bucket: &dyn Bucket, key: &str, versions: Result<Vec<Version>, BucketError>) -> Option<String> {
     let warn = |what: String| Some(text::display(&format!("old versions of {key} stay: {what}")));
     let noncurrent: Vec<Version> = match versions {

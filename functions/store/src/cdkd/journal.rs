@@ -7,7 +7,7 @@ use ebb_model::{Bucket, Clock, Result, RunResult, StackKey, StateDoc};
 
 use crate::bucket::if_unchanged::{Edit, Update};
 
-/// The state with the resources of its journal.
+/// Returns the state with the resources of its journal, or unchanged if it has none.
 pub async fn add_to(bucket: &dyn Bucket, key: &StackKey, state: StateDoc) -> Result<StateDoc> {
     Ok(match read(bucket, key).await? {
         Some((journal, _)) => state.with_journal(&journal),
@@ -37,14 +37,15 @@ pub(crate) async fn reconcile(
     Update::new(bucket, clock, &path).run(edit).await.map_err(|error| error.run_error(&path))?
 }
 
-/// The journal and its ETag.
+/// Returns the journal and its ETag, or `None` if there is none. Fails with `StateConflict` if Ebb cannot parse it.
 pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<(Journal, String)>> {
     let path = key.rollback_journal();
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
     Ok(Some((parse(&path, &object.body)?, object.etag)))
 }
 
-/// The run could read the journal when it began, so someone has changed one that it cannot read.
+/// Parses a journal, and fails with `StateConflict` if it is malformed or too new. The run could read the journal when it began,
+/// so someone has changed one that it cannot read.
 fn parse(path: &str, body: &[u8]) -> Result<Journal> {
     let journal = Journal::parse(body).filter(|journal| !journal.is_newer());
     journal.ok_or_else(|| RunResult::StateConflict.because(format!("{path}: it is not the journal that this run has read")))

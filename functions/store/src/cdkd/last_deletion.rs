@@ -67,6 +67,7 @@ pub struct DeletionTraces {
 }
 
 impl DeletionTraces {
+    /// Lists the versions of the stack's state and its run records. If Ebb may not list versions, there are none.
     pub async fn list(bucket: &dyn Bucket, key: &StackKey) -> Result<Self, BucketError> {
         let (state, folder) = (key.state(), key.run_records());
         let (versions, records) = tokio::join!(bucket.versions(&state), keys_under(bucket, &folder));

@@ -45,7 +45,8 @@ pub async fn read(bucket: &dyn Bucket, key: &str, mut see: impl FnMut(Piece<'_>)
     }
 }
 
-/// `None` if the state does not exist any more.
+/// Collects the imports, log groups and KMS key of a state that cannot be parsed because of `why`. `None` if it does not exist
+/// any more.
 pub(crate) async fn outline(bucket: &dyn Bucket, key: &str, why: RunError) -> Result<Option<Outline>> {
     let mut outline = Outline { why, imports: Vec::new(), log_groups: NamedLogs::default(), kms_key: None };
     let see = |Piece { text, is_last, kms_key }: Piece<'_>| {

@@ -87,6 +87,8 @@ impl Prefixes<'_> {
         Ok(all)
     }
 
+    /// Reads the states under the stack's prefix and under deeper ones, except its own. Also returns the prefix's events and
+    /// locks.
     async fn under_own_folder(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
         let prefix = &self.key.prefix;
         let mut listed = listed_under(self.bucket, &format!("{prefix}/")).await?;
@@ -108,6 +110,7 @@ impl Prefixes<'_> {
         Ok(LockedStacks { stacks, unlisted })
     }
 
+    /// Reads the states under the other prefixes, and notes the folders that Ebb has not listed.
     async fn elsewhere(self) -> Result<AllStates, BucketError> {
         let (objects, unlisted) = self.list_elsewhere().await?;
         let mut all = self.read(objects).await;
@@ -143,12 +146,14 @@ impl Prefixes<'_> {
         !folder.starts_with(&format!("{}/", self.key.prefix)) && !self.ignored.covers(folder)
     }
 
+    /// Returns the folder of the prefix that the stack's registry marker names, unless that is its own or an ignored one.
     async fn marked_folder(self) -> Result<Option<String>, BucketError> {
         let marker = unless_denied(self.bucket.get(&self.key.registry_marker()).await)?.flatten();
         let folder = marker.and_then(|marker| marked_prefix(&marker.body)).map(|prefix| format!("{prefix}/"));
         Ok(folder.filter(|folder| self.is_elsewhere(folder)))
     }
 
+    /// Lists the states, journals and locks in a folder. Gives up after `most_foreign` other objects without any of these.
     async fn list(self, folder: &str, most_foreign: usize) -> Result<TopFolder, BucketError> {
         let (mut objects, mut next, mut foreign) = (Objects::new(), None, 0);
         loop {
@@ -172,6 +177,7 @@ impl Prefixes<'_> {
         }
     }
 
+    /// Adds a folder's objects outside the own prefix to `objects`, or to `unlisted` why it has no listing.
     fn add(self, folder: &str, listing: TopFolder, objects: &mut Objects, unlisted: &mut Vec<String>) {
         let (shown, own) = (text::display(folder), format!("{}/", self.key.prefix));
         let why = match listing {
@@ -214,6 +220,7 @@ impl Prefixes<'_> {
     }
 }
 
+/// Says whether the object is a state, a rollback journal or a lock.
 fn is_of_a_stack((key, _): &(String, String)) -> bool {
     prefix_of(key).is_some() || is_journal(key) || stack_of_lock(key).is_some()
 }
@@ -224,7 +231,7 @@ pub fn locked_among(listed: &[ListedObject], prefix: &str) -> Vec<StackRef> {
     locked.filter(|key| key.prefix == prefix).map(|key| key.stack_ref()).collect()
 }
 
-/// Ebb's locks are never in the legacy layout.
+/// Returns the stack whose lock is at `key`, or `None` for any other object. Ebb's locks are never in the legacy layout.
 fn stack_of_lock(key: &str) -> Option<StackKey> {
     let state = format!("{}/state.json", key.strip_suffix("/lock.json")?);
     let prefix = prefix_of(&state)?;
@@ -236,10 +243,12 @@ fn is_journal(key: &str) -> bool {
     key.ends_with("/rollback-journal.json")
 }
 
+/// Says whether Ebb may not read the state.
 fn is_denied(state: &IndexedState) -> bool {
     matches!(&state.content, Content::Withheld(why) if why.run_result == RunResult::AccessDenied)
 }
 
+/// Turns a denial into `None`, and passes every other answer on.
 fn unless_denied<T>(answer: Result<T, BucketError>) -> Result<Option<T>, BucketError> {
     match answer {
         Err(error) if error.kind == BucketErrorKind::Denied => Ok(None),

@@ -77,7 +77,8 @@ pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     RunError { was_deleted, ..error }
 }
 
-/// `false` also if their list cannot be read.
+/// Says whether the run's stack has leftovers in its region, or in any if it names none. `false` also if their list cannot be
+/// read.
 async fn has_leftovers(bucket: &dyn Bucket, run: &Run) -> bool {
     let regions = crate::leftovers::regions(bucket, &run.prefix, &run.stack).await.unwrap_or_default();
     regions.iter().any(|region| run.region.is_empty() || run.region == *region)
@@ -108,6 +109,7 @@ fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
     format!(r#". Did you mean {}? Then start again with "stack": "{stack}", "region": "{region}""#, named.join(" or "))
 }
 
+/// Lists every key under `prefix`.
 pub async fn keys_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<String>, BucketError> {
     Ok(objects_under(bucket, prefix).await?.into_iter().map(|(key, _)| key).collect())
 }
@@ -117,7 +119,7 @@ pub(crate) async fn objects_under(bucket: &dyn Bucket, prefix: &str) -> Result<V
     Ok(listed_under(bucket, prefix).await?.into_iter().map(|object| (object.key, object.etag)).collect())
 }
 
-/// The same with the time of each.
+/// Lists every object under `prefix`, each with its ETag and its time.
 pub async fn listed_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<ListedObject>, BucketError> {
     bucket.list_all(prefix).await
 }

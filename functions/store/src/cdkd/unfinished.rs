@@ -16,6 +16,7 @@ pub struct Unfinished {
 }
 
 impl Unfinished {
+    /// Reads the stack's pending moves and its rollback journal. Either can be missing.
     pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Self> {
         let (moves, journal) = (key.pending_moves(), key.rollback_journal());
         let (moves, journal) = try_join(bucket.get(&moves), bucket.get(&journal)).await.map_err(RunError::from)?;
@@ -44,7 +45,7 @@ impl Unfinished {
         self.journal.as_ref().is_some_and(Journal::has_creates)
     }
 
-    /// Says that the journal may record more than Ebb knows.
+    /// Returns a warning if there is a journal that Ebb cannot read, because it may record more than Ebb knows.
     pub fn warning(&self, key: &StackKey) -> Option<String> {
         let is_unread = self.has_journal && self.journal.as_ref().is_none_or(Journal::is_newer);
         is_unread

@@ -46,6 +46,7 @@ pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
     }
 }
 
+/// Deletes the records, results, sweeps, answers and events that are older than `days`. With 0 days, it deletes nothing.
 async fn delete_history(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, days: u32) -> Result<(), BucketError> {
     if days == 0 {
         return Ok(());
@@ -60,7 +61,7 @@ async fn delete_history(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
     old.delete_events(prefix).await
 }
 
-/// Whether this call is the first one of the day.
+/// Records that this call cleans up, and returns `true`, unless another call has done so in the last 24 hours.
 async fn claim_day(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str) -> Result<bool, BucketError> {
     let (key, now) = (history_cleaned(prefix), clock.now());
     let (last, when) = match bucket.get(&key).await? {
@@ -88,6 +89,7 @@ struct Old<'a> {
 }
 
 impl Old<'_> {
+    /// Says whether this is the ID of a run that began before the oldest time to keep.
     fn is_old(&self, run: &str) -> bool {
         is_run_id(run) && run < self.oldest
     }
@@ -118,6 +120,7 @@ impl Old<'_> {
         key.get(..folder.len() + above + id.len())
     }
 
+    /// Deletes these versions, and only logs those that S3 refuses to delete.
     async fn delete_versions(&self, versions: &[Version]) -> Result<(), BucketError> {
         let left = self.bucket.delete_versions(versions).await?;
         if let Some(first) = left.first() {
@@ -159,7 +162,8 @@ impl Old<'_> {
         at_once(deletes.collect::<Vec<_>>()).await.into_iter().collect()
     }
 
-    /// Deletes the index first, unless a deployment has changed it in the meantime.
+    /// Deletes these files of a stack's events with all their versions, the index first. Deletes nothing if a deployment has
+    /// changed the index in the meantime.
     async fn delete_log(&self, key: StackKey, files: &[(&str, &str)]) -> Result<(), BucketError> {
         let index = key.events_index();
         if let Some((_, etag)) = files.iter().find(|(file, _)| *file == "index.json") {

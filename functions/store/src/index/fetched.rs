@@ -47,6 +47,7 @@ impl FetchedStates {
 }
 
 impl Cache {
+    /// Stores a copy of the object, and drops the least recently used ones beyond `MOST_BYTES`.
     fn insert(&mut self, place: String, object: &Object) {
         // The body can be a slice of a larger buffer of the HTTP client, which the limit would not count.
         let copy = Object { body: Bytes::copy_from_slice(&object.body), ..object.clone() };

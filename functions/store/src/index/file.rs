@@ -14,7 +14,7 @@ pub(super) struct IndexFile {
 }
 
 impl IndexFile {
-    /// Also returns its body, which is empty if there is none that this `version` may use.
+    /// Reads the object of an index. Also returns its body, which is empty if there is none that this `version` may use.
     pub(super) async fn read(bucket: &dyn Bucket, key: String, version: u64) -> (IndexFile, Bytes) {
         let (when, body) = match bucket.get(&key).await {
             Ok(Some(object)) if json::member(&object.body, "indexVersion") > Some(version) => (None, Bytes::new()),

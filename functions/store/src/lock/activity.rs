@@ -35,6 +35,7 @@ pub async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> 
     Ok(try_at_once(reads).await?.contains(&true))
 }
 
+/// Says whether the object is the stream of a run that still works, or a state or journal that was just written.
 async fn shows_work(bucket: &dyn Bucket, clock: &dyn Clock, key: &str) -> Result<bool, BucketError> {
     let Some(object) = bucket.get(key).await? else { return Ok(false) };
     let now = object.date.unwrap_or(clock.now());

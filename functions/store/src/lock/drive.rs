@@ -22,6 +22,7 @@ pub(super) async fn drive<M: Machine>(
     }
 }
 
+/// Carries out one request of the lock's state machine, and returns the reply.
 async fn send(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, request: LockRequest) -> Result<Reply, BucketError> {
     match request {
         LockRequest::Get => Ok(bucket.get(path).await?.map_or(Reply::Missing, |object| Reply::Found {
@@ -46,6 +47,7 @@ async fn send(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, request: LockR
     }
 }
 
+/// Converts an error of the bucket into the reply that the lock's state machine understands.
 fn meaning(error: &BucketError) -> Reply {
     match error.kind {
         BucketErrorKind::NotFound => Reply::Missing,

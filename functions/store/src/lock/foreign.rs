@@ -49,20 +49,23 @@ pub(crate) async fn is_held(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackK
     Ok(contention(bucket, clock, key, any).await?.is_some())
 }
 
-/// The same for the lock of someone other than Ebb.
+/// Says whether someone other than Ebb has a lock of this one stack that would refuse a teardown.
 pub async fn is_held_by_other(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<bool, BucketError> {
     Ok(contention(bucket, clock, key, is_of_other).await?.is_some())
 }
 
+/// Says whether someone other than Ebb holds the lock.
 fn is_of_other(holder: &LockInfo) -> bool {
     !holder.is_held_by_ebb()
 }
 
+/// Lets every holder count.
 fn any(_: &LockInfo) -> bool {
     true
 }
 
-/// `counts` chooses the holders that matter.
+/// Says why the lock of `key` would refuse a run. `None` if there is none, or it has expired and its holder is idle, or its
+/// holder is not one that `counts`.
 async fn contention(
     bucket: &dyn Bucket,
     clock: &dyn Clock,

@@ -25,6 +25,7 @@ pub(crate) async fn with_journals(bucket: &dyn Bucket, run: &Run) -> Result<Vec<
     nested(bucket, run, &["state.json", "rollback-journal.json"]).await
 }
 
+/// Returns the run's stack, and its nested stacks in its region that have a file with one of these `names`, sorted by lock.
 async fn nested(bucket: &dyn Bucket, run: &Run, names: &[&str]) -> Result<Vec<StackKey>, BucketError> {
     let root = run.key();
     let keys = keys_under(bucket, &format!("{}/{}", run.prefix, nesting::start_of_nested(&run.stack))).await?;

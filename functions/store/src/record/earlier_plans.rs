@@ -12,7 +12,8 @@ use crate::cdkd::{journal, state_file};
 use crate::record::reconcile::Files;
 use crate::try_at_once;
 
-/// The newest of these plans for each other stack, unless its teardown would be refused. A teardown has none.
+/// Reads the newest plan of each other stack that `afterPlans` leads to, unless its teardown would be refused. A teardown has
+/// none.
 pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Vec<RunRecord>> {
     if !run.dry_run {
         return Ok(Vec::new());
@@ -33,6 +34,7 @@ pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Vec<RunRecord>> {
     Ok(newest.into_values().filter(RunRecord::would_begin).collect())
 }
 
+/// Reads the record of the plan `name`. Fails unless it is a finished dry run of a stack under the run's prefix.
 async fn read_one(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<RunRecord> {
     let not_valid = || {
         let why = "which is no finished dry run of a stack in this bucket and prefix";

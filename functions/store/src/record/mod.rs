@@ -24,7 +24,8 @@ pub struct StoredRecord {
     pub etag: String,
 }
 
-/// `None` if there is none. Fails with `RunRecordLost` if it belongs to another execution or cannot be parsed.
+/// Reads the run's record, or returns `None` if there is none. Fails with `RunRecordLost` if it belongs to another execution or
+/// cannot be parsed.
 pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<StoredRecord>> {
     let key = run.key().run_record(&run.run_id);
     let object = bucket.get(&key).await?;

@@ -40,8 +40,8 @@ pub struct LastFiles {
 }
 
 impl LastFiles {
-    /// Those of the run's own stack, if the record removes it. The caller need not wait until that record is written, because each
-    /// delete carries the ETag that was read.
+    /// Reads the last files of the run's own stack, or returns `None` if the record does not remove it or a read fails. The
+    /// caller need not wait until that record is written, because each delete carries the ETag that was read.
     pub async fn read_ahead(bucket: &dyn Bucket, record: &RunRecord) -> Option<LastFiles> {
         record.stacks.get(&record.run.stack).filter(|digests| digests.removed)?;
         let last = LastFiles::read(bucket, &record.run.key()).await;
@@ -49,6 +49,7 @@ impl LastFiles {
         (last.state.is_ok() && last.ledger_etags.iter().all(Result::is_ok)).then_some(last)
     }
 
+    /// Reads the state and the ETags of the ledgers at the same time, and keeps the error of each.
     async fn read(bucket: &dyn Bucket, key: &StackKey) -> LastFiles {
         let ledgers = state_file::ledgers(key);
         let etags = at_once(ledgers.iter().map(|ledger| state_file::read_ledger(bucket, ledger)));
@@ -200,6 +201,7 @@ impl OneState<'_> {
         }
     }
 
+    /// Deletes the ledgers and the state, and then updates the stack's other files. Returns warnings.
     async fn try_remove(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         // Most stacks have neither a journal nor exports. Reading that now saves time after the delete.
@@ -215,6 +217,7 @@ impl OneState<'_> {
         Ok([warnings, journal, exports].concat().into_iter().chain(retained).chain(marker).collect())
     }
 
+    /// Deletes the ledgers and then the state, and returns warnings. Fails with `StateConflict` if someone else has changed it.
     async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         let last = match files.last.take_if(|last| last.key == *key) {
@@ -248,6 +251,7 @@ impl OneState<'_> {
         Ok(warnings)
     }
 
+    /// Returns the error `StateConflict` for this state.
     fn conflict(&self, why: &str) -> RunError {
         RunResult::StateConflict.because(format!("{}: {why}", self.key.state()))
     }

@@ -28,10 +28,12 @@ pub async fn complete(bucket: &dyn Bucket, run: &Run, result: TaskResult) -> Res
     Ok(TaskResult { blockers: uncut.or(result.blockers), ..result })
 }
 
+/// Returns the key of a result that was too long for its payload.
 fn uncut_key(run: &Run, result: &TaskResult) -> String {
     format!("{}uncut/{}/{}", run.key().results(&run.run_id), result.step, result.id)
 }
 
+/// Writes the result unless the object exists, which is no error.
 async fn write_first(bucket: &dyn Bucket, key: &str, result: &TaskResult) -> Result<(), BucketError> {
     let body = serde_json::to_vec(result).unwrap_or_default();
     match bucket.put(key, Put::json(body), When::Absent).await {
@@ -65,6 +67,7 @@ pub async fn remove_hints(bucket: &dyn Bucket, prefix: &str, sweep_id: &str) -> 
     remove_folder(bucket, &sweep_hints(prefix, sweep_id)).await
 }
 
+/// Deletes every version of the objects in `folder`. Returns a warning if it cannot.
 async fn remove_folder(bucket: &dyn Bucket, folder: &str) -> Option<String> {
     let removed = async { bucket.delete_versions(&bucket.versions_under(folder).await?).await };
     match removed.await {

@@ -12,7 +12,8 @@ use crate::cdkd::state_file;
 use crate::{listed_under, lock};
 
 impl Saver<'_> {
-    /// Why one of these `stacks` in the tree of `key`, or a stack around it, may not be as a deployment has left it.
+    /// Says why one of these `stacks` in the tree of `key`, or a stack around it, may not be as a deployment has left it. `None`
+    /// if all are.
     pub(super) async fn why_not_deployed(self, key: &StackKey, stacks: &BTreeSet<String>) -> Result<Option<String>> {
         let mut all = BTreeSet::new();
         for stack in stacks {
@@ -43,6 +44,8 @@ impl Saver<'_> {
         Ok(None)
     }
 
+    /// Says whether one of these runs has deployed the stack successfully since its state was last written. `false` without a
+    /// state.
     async fn is_deployed_by(self, key: &StackKey, runs: &[PastRun]) -> Result<bool> {
         let Some(state) = state_file::read_written(self.bucket, key).await? else { return Ok(false) };
         // Unlike `deployed_at`, this also dates the write of a teardown that has deleted a part.

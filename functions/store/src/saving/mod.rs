@@ -38,7 +38,8 @@ pub struct Wish {
 }
 
 impl Wish {
-    /// Without names, it is about all deployed data of the stack.
+    /// Reads the stack's records, and finds the data that the run's `retain_resources` names. Without names, it is about all
+    /// deployed data of the stack.
     pub async fn read(bucket: &dyn Bucket, run: &Run, among: Among) -> Result<Wish> {
         let records = read(bucket, run).await?;
         let named = if run.retain_resources.is_empty() { records.deployed_data() } else { records.find(run, among)? };
@@ -53,7 +54,8 @@ impl Wish {
 }
 
 impl Saver<'_> {
-    /// It is safe to repeat. A new request dates the choice anew, and so covers a table that someone has restored since the last one.
+    /// Writes the choices that save the data and its keys, and returns them with the risks of running teardowns. It is safe to
+    /// repeat. A new request dates the choice anew, and so covers a table that someone has restored since the last one.
     pub async fn save(self, wish: &Wish) -> Result<Saving> {
         let Wish { run, records, named } = wish;
         let chosen = records.describe(run, named);
@@ -83,7 +85,8 @@ impl Saver<'_> {
         Ok(Saving { chosen, keys, risks, problems: named.problems.clone(), ..Saving::default() })
     }
 
-    /// The marks come first: they count in every list and for every later deployment.
+    /// Marks these leftovers as saved, and then records that in their list. The marks come first: they count in every list and
+    /// for every later deployment.
     async fn save_leftovers(self, run: &Run, entries: &[Entry]) -> Result<()> {
         let key = &run.key();
         if entries.is_empty() {
@@ -121,7 +124,8 @@ pub async fn is_saved_stack(bucket: &dyn Bucket, key: &StackKey) -> Result<bool>
     Ok(saved_stack(bucket, key, &[]).await?.is_some())
 }
 
-/// The ID that the innermost such stack has in its parent, apart from the `ignored` IDs.
+/// Returns the ID that the innermost saved stack among this one and those around it has in its parent, apart from the `ignored`
+/// IDs. `None` if none is saved.
 async fn saved_stack(bucket: &dyn Bucket, key: &StackKey, ignored: &[&str]) -> Result<Option<String>> {
     let mut stack = key.stack.as_str();
     while let Some((parent, logical_id)) = nesting::split_nested(stack) {
@@ -135,6 +139,7 @@ async fn saved_stack(bucket: &dyn Bucket, key: &StackKey, ignored: &[&str]) -> R
     Ok(None)
 }
 
+/// Returns the risk that the record of the data has disappeared while it was being saved.
 fn just_gone() -> Risk {
     Risk {
         why: "a teardown or a deployment has just removed the record of the data, and may have deleted it".to_owned(),
@@ -143,7 +148,8 @@ fn just_gone() -> Risk {
     }
 }
 
-/// Ebb never rewrites a mark that it cannot read, so the choice would be lost with the repair.
+/// Adds the choice to the mark at `path`, and fails if that mark cannot be read. Ebb never rewrites a mark that it cannot read,
+/// so the choice would be lost with the repair.
 async fn add_choice(bucket: &dyn Bucket, clock: &dyn Clock, path: &str, choice: Holder) -> Result<()> {
     marks::add(bucket, clock, path, &[choice]).await?;
     if marks::holders(bucket, path).await?.iter().any(Holder::is_unread) {

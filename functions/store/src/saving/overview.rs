@@ -18,7 +18,8 @@ use crate::{IndexedState, StateIndex, objects_under, try_at_once};
 /// The ETag of each mark, by its key.
 type Marks = BTreeMap<String, String>;
 
-/// By name and region. A nested stack counts as a part of its root. A state that cannot be read shows no data.
+/// Returns the saved data of each deployed stack that has some, by name and region. A nested stack counts as a part of its root.
+/// A state that cannot be read shows no data.
 pub async fn in_deployed_stacks(bucket: &dyn Bucket, index: &StateIndex, prefix: &str) -> Result<Vec<SavedInStack>> {
     let marks = Marks::from_iter(objects_under(bucket, FOLDER).await?);
     if marks.is_empty() {
@@ -43,6 +44,7 @@ pub async fn in_deployed_stacks(bucket: &dyn Bucket, index: &StateIndex, prefix:
     Ok(all)
 }
 
+/// Returns the choices in all these marks. A mark that cannot be parsed adds none.
 async fn read_choices(bucket: &dyn Bucket, index: &StateIndex, marks: &Marks) -> Result<Vec<Holder>> {
     let reads: Vec<_> = marks.iter().map(|(path, etag)| index.listed_object(bucket, path, etag)).collect();
     let mut choices = Vec::new();
@@ -54,11 +56,13 @@ async fn read_choices(bucket: &dyn Bucket, index: &StateIndex, marks: &Marks) ->
     Ok(choices)
 }
 
+/// Says whether the summaries of a stack's states show a resource that one of the choices may be for.
 fn may_have_one(choices: &[Holder], run: &Run, states: &[&IndexedState]) -> bool {
     let mut summaries = states.iter().filter_map(|state| state.summary());
     summaries.any(|summary| choices.iter().any(|choice| choice.may_be_in_stack(run, &summary.identities)))
 }
 
+/// Reads the states and marks of one stack with its nested stacks, and returns its saved data.
 async fn saved_in_stack(
     bucket: &dyn Bucket,
     index: &StateIndex,

@@ -11,7 +11,8 @@ use crate::cdkd::state_file::tree::is_invalid_state;
 use crate::cdkd::{journal, state_file};
 use crate::{keys_under, leftovers, lock, regions_of, resource_names};
 
-/// The run in the one region in which its stack has a state or leftovers. Its region is empty if the request names none.
+/// Returns the run with the region in which its stack has a state or leftovers. The given run's region is empty if the request
+/// names none. Fails if the stack is unknown, or not in that region, or in several of which the run names none.
 pub async fn with_region(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
     let mut regions = BTreeSet::new();
     for state in regions_of(bucket, &run.prefix, &run.stack).await? {
@@ -31,6 +32,7 @@ pub async fn with_region(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
     }
 }
 
+/// Returns the error for a stack without state or leftovers, with similar names.
 async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     // An error of a listing costs only the suggestion.
     let mut names = BTreeSet::new();
@@ -49,7 +51,8 @@ async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     RunResult::StackNotFound.because(format!("there is no stack {}, and no leftover of it{hint}", text::display(&run.stack)))
 }
 
-/// The states come first: a resource that a teardown takes out of one meanwhile is in the list by then.
+/// Reads the states of the stack and its nested stacks, and its list of leftovers. The states come first: a resource that a
+/// teardown takes out of one meanwhile is in the list by then.
 pub(super) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<StackRecords> {
     let mut records = StackRecords::default();
     for key in lock::tree(bucket, run).await? {

@@ -25,7 +25,8 @@ struct Locks {
 }
 
 impl Saver<'_> {
-    /// The choices must be written by now. An error is a risk, too, because unknown is never yes.
+    /// Returns why the saved data may still be deleted, by a running teardown or a lifecycle rule. The choices must be written by
+    /// now. An error is a risk, too, because unknown is never yes.
     pub(super) async fn risks(self, saved: &SavedData) -> Vec<Risk> {
         let mut risks = Vec::new();
         let teardowns = match try_join(self.locks(&saved.stack, &mut risks), expiry::threat_to_savings(self.bucket)).await {
@@ -47,6 +48,7 @@ impl Saver<'_> {
         risks
     }
 
+    /// Returns Ebb's unexpired locks under all prefixes, by teardown. Adds a risk for each folder that it has not listed.
     async fn locks(self, key: &StackKey, risks: &mut Vec<Risk>) -> Result<Vec<Locks>> {
         let index = StateIndex::read_only();
         let listed = Prefixes { bucket: self.bucket, index: &index, key, ignored: self.ignored }.locks().await?;
@@ -69,7 +71,8 @@ impl Saver<'_> {
         Ok(by_owner.into_values().collect())
     }
 
-    /// The record comes last. It then shows the delete of each resource that the states still had.
+    /// Reads the resources, leftovers and run record of the teardown that holds these locks. The record comes last. It then shows
+    /// the delete of each resource that the states still had.
     async fn read_teardown(self, Locks { lock, stacks }: &Locks) -> Result<RunningTeardown> {
         let stack = stacks[0].clone();
         let mut nodes = Vec::new();
@@ -92,7 +95,8 @@ impl Saver<'_> {
         Ok(RunningTeardown { stack, is_open: lock.is_open(), record, nodes, entries })
     }
 
-    /// The ID of a run begins with its start, which is the `timestamp` of its lock.
+    /// Finds the run record of the lock's holder, or returns `None` if it has no readable one. The ID of a run begins with its
+    /// start, which is the `timestamp` of its lock.
     async fn record(self, stack: &StackKey, lock: &LockInfo) -> Result<Option<RunRecord>> {
         let id = run_id("", lock.timestamp.unwrap_or_default());
         let start = id.split('-').next().unwrap_or_default();
@@ -108,6 +112,7 @@ impl Saver<'_> {
     }
 }
 
+/// Returns the risk that Ebb cannot tell whether a teardown still deletes the data.
 fn unknown(why: &str, lock_owner: Option<String>) -> Risk {
     Risk {
         why: text::brief(&format!("Ebb cannot tell whether a teardown may still delete the data: {why}"), 400),

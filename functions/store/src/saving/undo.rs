@@ -20,7 +20,8 @@ use crate::{marks, try_at_once};
 const CHANGED: &str = "the stack or its saved data have changed since Ebb showed them. Run the command again";
 
 impl Saver<'_> {
-    /// For the names in the run's `retain_resources`. It changes something only if the answer has the digest that was `agreed`.
+    /// Ends the saving of the data that the run's `retain_resources` names, if the answer has the digest that was `agreed`.
+    /// Without `agreed`, it only says what would change.
     pub async fn undo(self, run: &Run, agreed: Option<&str>) -> Result<UndoAnswer> {
         let records = read(self.bucket, run).await?;
         let mut problems = Vec::new();
@@ -53,7 +54,8 @@ impl Saver<'_> {
         Ok(UndoAnswer { data, digest, is_undone: agreed.is_some(), ..UndoAnswer::default() })
     }
 
-    /// Adds a problem for each name that does not mean exactly one saved, deployed resource.
+    /// Returns the choices of each resource that the run names. Adds a problem for each name that does not mean exactly one
+    /// saved, deployed resource.
     async fn choices_of_names<'a>(
         self,
         run: &'a Run,
@@ -82,7 +84,8 @@ impl Saver<'_> {
         Ok(all)
     }
 
-    /// `named` are the IDs of all that the request names.
+    /// Collects the choices in the marks of `node`, and of the data inside it if it is a nested stack. `named` are the IDs of all
+    /// that the request names.
     async fn choices_in_marks<'a>(
         self,
         run: &'a Run,
@@ -109,6 +112,7 @@ impl Saver<'_> {
         Ok(choices)
     }
 
+    /// Returns every holder in the marks of `node`, each with the key of its mark.
     async fn holders_of(self, run: &Run, node: &Node) -> Result<Vec<FoundChoice>> {
         let mut found = Vec::new();
         for path in MarkPaths::in_run(run).all_for(node) {
@@ -119,7 +123,8 @@ impl Saver<'_> {
         Ok(found)
     }
 
-    /// An earlier teardown has marked the items of a saved store. While the store is saved, they stay without those marks, too.
+    /// Takes the saved stores out of the marks of their items, as holders. An earlier teardown has marked the items of a
+    /// saved store. While the store is saved, they stay without those marks, too.
     async fn free_items(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
         let stacks: BTreeSet<&str> = all.iter().map(|choices| choices.node.stack.as_str()).collect();
         for stack in stacks {
@@ -136,10 +141,12 @@ impl Saver<'_> {
         Ok(())
     }
 
+    /// Removes the store's holders from the mark of one item.
     async fn free_item(self, path: String, choices: &Choices<'_>) -> Result<()> {
         marks::change(self.bucket, self.clock, &path, |mark| mark.holders.retain(|holder| !choices.holds_item(holder))).await
     }
 
+    /// Removes the choices from the lists of leftovers, and then from the marks.
     async fn end(self, all: &[Choices<'_>]) -> Result<()> {
         for choices in all {
             for (key, entries) in &choices.in_lists {
@@ -153,7 +160,8 @@ impl Saver<'_> {
     }
 }
 
-/// `found` has the choices of each deployed resource with the name `typed`.
+/// Returns the only resource whose saving can end, or else the problem for people. `found` has the choices of each deployed
+/// resource with the name `typed`.
 fn the_saved_one<'a>(typed: &str, mut found: Vec<Choices<'a>>) -> Result<Choices<'a>, String> {
     let name = verbatim(&text::brief(typed, 100));
     if found.is_empty() {

@@ -31,6 +31,7 @@ impl<'a> Cycle<'a> {
         Cycle { several, ends, group, last: BTreeMap::new() }
     }
 
+    /// Checks and starts the members turn by turn, and records the end of each.
     pub(super) async fn tear_down(mut self) -> Result<()> {
         loop {
             let turn = self.group.next_turn();
@@ -133,8 +134,8 @@ impl<'a> Cycle<'a> {
         Ok(true)
     }
 
-    /// Makes the plans of the members that have not begun again: one that was deployed since would be refused while the others
-    /// delete what it needs.
+    /// Says whether the plans of the members that have not begun are still clean, and ends the first whose plan is not. It makes
+    /// them again: a member that was deployed since would be refused while the others delete what it needs.
     async fn are_unchanged(&mut self) -> Result<bool> {
         let again = |n: usize| {
             let asked = self.several.stacks[n].agreed.borrow().as_ref()?.asked.clone();
@@ -149,7 +150,8 @@ impl<'a> Cycle<'a> {
         Ok(false)
     }
 
-    /// The `request`, bound to the plan to which the person has agreed, and to the deployment that this plan has seen.
+    /// Returns the `request`, bound to the plan to which the person has agreed, and to the deployment that this plan has seen.
+    /// `None` if no one has agreed yet.
     fn bound(&self, n: usize, request: Request) -> Option<Request> {
         let agreed = self.several.stacks[n].agreed.borrow();
         let bound = &agreed.as_ref()?.ready.request;
@@ -161,24 +163,29 @@ impl<'a> Cycle<'a> {
         })
     }
 
+    /// Returns the numbers of the members with this status.
     fn with_status(&self, status: Status) -> Vec<usize> {
         self.group.stacks.iter().filter(|row| row.status == status).map(|row| row.n).collect()
     }
 
+    /// Marks these members as started in the group.
     fn begin(&mut self, turn: &[usize]) {
         self.group = self.group.clone().start(turn.iter().map(|n| (*n, Ok(()))).collect(), false);
     }
 
+    /// Records that the member `n` has ended without a teardown.
     fn end_before_start(&mut self, n: usize, ended: Ended) {
         let RunOutput { result, message, .. } = ended.output.clone();
         self.group = self.group.clone().start(vec![(n, Err(result.because(message)))], false);
         self.last.insert(n, ended);
     }
 
+    /// Converts the end of the member `n` into the result that the group takes for its present step.
     fn result(&self, n: usize, ended: &Ended) -> StackResult {
         StackResult { n, step: self.group.step, ..result_of(ended) }
     }
 
+    /// Returns the request of the member `n`, with the members that go with it in `goesWith`.
     fn request(&self, n: usize) -> Request {
         let row = self.group.stacks.iter().filter(|row| row.n == n);
         self.several.request_with(n, row.flat_map(|row| self.group.going_with(row)))

@@ -49,7 +49,8 @@ pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) 
     }
 }
 
-/// The end of a stack that may not start, because the stacks in `locked` are still locked. `plan` is its first dry run.
+/// Returns the end of a stack that may not start, because the stacks in `locked` are still locked, or `None` if it may start.
+/// `plan` is its first dry run.
 pub(super) fn refusal(stack: &str, plan: &Plan, locked: &[&str]) -> Option<Ended> {
     let types = Vec::from_iter(plan.resources.iter().map(|resource| resource.resource_type.as_str()));
     let (holder, why) = match judge(stack, &plan.ended.output, &types, locked) {
@@ -82,8 +83,9 @@ pub(super) fn naming_others(request: &Request, stacks: &[StackRef]) -> Request {
     request.with_other_locks(&others)
 }
 
-/// With `--yes`, the teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its
-/// plan lets it delete nothing: its own lock can be released just then, while another of the stacks is still locked.
+/// Returns the teardown that only records the refusal of a locked stack, or `None` if none is to start. With `--yes`, the
+/// teardown of a stack that is still locked starts and is refused, so that Ebb's administrator hears of it. Its plan lets it
+/// delete nothing: its own lock can be released just then, while another of the stacks is still locked.
 ///
 /// A refused plan of the stack `alone` is in the history already, so it leaves the matter to [`Steps::record_refusal`]. But the
 /// history shows no plan of a stack whose first deployment holds the lock, because that has no state.
@@ -106,9 +108,9 @@ pub(super) fn to_refuse(steps: &Steps<'_>, request: &Request, first: &RunOutput,
     Some(Ready { request, is_silent: true })
 }
 
-/// The end of a stack for which [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has
-/// stopped the command. A teardown checks the imports before the lock, but
-/// after a wait or a plan the importers may be among the command's stacks.
+/// Returns the teardown's own end if that names the lock well, or else the command's refusal. The end of a stack for which
+/// [`to_refuse`] has started a teardown. Any result but `LockHeld` can hide the lock, which is what has stopped the command. A
+/// teardown checks the imports before the lock, but after a wait or a plan the importers may be among the command's stacks.
 pub(super) fn end_of_refused(steps: &Steps<'_>, stack: &RequestedStack<'_>, ended: Ended) -> Ended {
     let has_waited = deadline(steps, stack.request).is_some();
     let Some(mut refusal) = stack.lock_refusal.clone() else { return ended };
@@ -132,7 +134,7 @@ pub(in crate::teardown) fn warn_of_locks(plan: &mut Ended, request: &Request) {
     }
 }
 
-/// For the stacks that start all the same.
+/// Returns the warning about the `locked` stacks for those that start all the same, or `None` if none is locked.
 pub(super) fn warning(locked: &[&str]) -> Option<String> {
     let held = match locked {
         [] => return None,

@@ -82,6 +82,7 @@ pub(super) struct Several<'a> {
 }
 
 impl Several<'_> {
+    /// Returns a new record of how each stack ends, which knows their consumers.
     fn ends(&self) -> Ends<'_> {
         let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (&stack.for_advice, self.consumers(n).to_vec()));
         Ends::in_order(self.steps, stacks)

@@ -39,6 +39,7 @@ pub(in crate::teardown) struct FirstPlans<'a> {
 }
 
 impl<'a> FirstPlan<'a> {
+    /// Makes the dry run with all other stacks in `goesWith`, and at the same time the one without them if that can be shown.
     async fn make(steps: &Steps<'_>, request: &'a Request, requests: &[Request]) -> Result<FirstPlan<'a>> {
         let others = requests.iter().map(|other| other.stack.as_str()).filter(|other| *other != request.stack.as_str());
         let mut asked = going_with(request, others.map(str::to_owned));
@@ -66,20 +67,24 @@ impl<'a> FirstPlan<'a> {
         Ok(FirstPlan { request, output: plan.ended.output.clone(), planned: Planned { asked, plan }, alone })
     }
 
+    /// Returns the stack with the region and the stacks that need it, as its dry run has found them.
     fn named(&self) -> NamedStack {
         let RunOutput { region, needed_by, .. } = self.output.clone();
         NamedStack { stack: self.request.stack.clone(), region: region.unwrap_or_default(), needed_by }
     }
 
-    /// Any other dry run has ended before it looked at the other stacks.
+    /// Says whether the dry run has found out which stacks need this one. Any other dry run has ended before it looked at the
+    /// other stacks.
     fn has_ties(&self) -> bool {
         [RunResult::DryRun, RunResult::ActiveImports].contains(&self.output.result)
     }
 
+    /// Says whether the dry run has found nothing left of the stack.
     fn is_gone(&self) -> bool {
         result_of(&self.planned.plan.ended).is_gone()
     }
 
+    /// Says whether this dry run names the `other` stack as one with which it shares a resource.
     fn shares_with(&self, other: &FirstPlan<'_>) -> bool {
         let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), other.request.stack.as_str());
         self.output.shares_with.iter().flatten().any(|one| *one == name)
@@ -95,6 +100,8 @@ impl<'a> FirstPlan<'a> {
 }
 
 impl<'a> FirstPlans<'a> {
+    /// Makes the first dry run of each stack, and all of them again after each wait for a lock. Makes none for one stack or
+    /// for leftovers.
     pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Request]) -> Result<FirstPlans<'a>> {
         if !steps.has_several {
             return Ok(FirstPlans::default());
@@ -127,7 +134,8 @@ impl<'a> FirstPlans<'a> {
         self.all.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
     }
 
-    /// They do not if a request cannot name all other stacks, or is invalid.
+    /// Says whether the dry runs show every tie between the stacks. They do not if a request cannot name all other stacks, or is
+    /// invalid.
     fn show_every_tie(&self) -> bool {
         let names_all =
             |first: &FirstPlan<'_>| first.planned.asked.goes_with.len() + 1 == first.request.goes_with.len() + self.all.len();
@@ -135,7 +143,7 @@ impl<'a> FirstPlans<'a> {
         is_understood && self.all.iter().all(names_all)
     }
 
-    /// `None` if they show neither an order nor that there is none.
+    /// Returns the stacks in the order that the dry runs show, or `None` if they show neither an order nor that there is none.
     pub(in crate::teardown) fn in_order(self, steps: &'a Steps<'a>) -> Option<Several<'a>> {
         let plans_ahead = self.show_every_tie();
         let FirstPlans { mut all, has_waited, locked } = self;
@@ -207,9 +215,9 @@ fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[GroupRow], locked: &[&str]
     for_advice
 }
 
-/// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may
-/// need that one, so it comes last. With `--lock-wait`, so does a stack that is missing: a deployment for which another teardown
-/// waits may be about to create it.
+/// Returns the pairs of stacks that do not run at the same time, each with the earlier one first. Without a plan, a teardown also
+/// starts after a refused dry run. Any other stack may need that one, so it comes last. With `--lock-wait`, so does a stack that
+/// is missing: a deployment for which another teardown waits may be about to create it.
 fn pairs(all: &[FirstPlan<'_>], is_blind: bool, waits_for_locks: bool) -> Vec<Vec<usize>> {
     let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && (waits_for_locks || !first.is_gone());
     let mut pairs = inner_first(all);
@@ -225,8 +233,9 @@ fn pairs(all: &[FirstPlan<'_>], is_blind: bool, waits_for_locks: bool) -> Vec<Ve
     pairs
 }
 
-/// A stack names those that deploy inside its folder, and they do not name it. It empties the folder only after them, so these
-/// pairs win over the others, which can run in either order.
+/// Returns the pairs of an inner stack and the outer one in whose folder it deploys. A stack names those that deploy inside its
+/// folder, and they do not name it. It empties the folder only after them, so these pairs win over the others, which can run in
+/// either order.
 fn inner_first(all: &[FirstPlan<'_>]) -> Vec<Vec<usize>> {
     let mut turns = Vec::new();
     for (later, outer) in all.iter().enumerate() {

@@ -22,7 +22,7 @@ use crate::teardown::steps::{Layout, Mode, Prepared};
 const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
 
 impl Several<'_> {
-    /// `ebb plan`.
+    /// Runs `ebb plan`: plans all stacks, prints the plans as one, and returns the exit code that their teardowns would have.
     pub(in crate::teardown) async fn show_plans(&self) -> Result<ExitCode> {
         let ends = self.ends();
         self.check_producers().await?;
@@ -62,7 +62,7 @@ impl Several<'_> {
         Ok(code)
     }
 
-    /// One plan for the stacks that would be torn down.
+    /// Prints one plan for the stacks that would be torn down.
     fn print_overview(&self) {
         let screen = self.steps.screen;
         let shown = self.steps.shown.borrow();
@@ -131,12 +131,14 @@ impl Several<'_> {
         Ok(self.heeding_locks(request, self.steps.plan(request).await?))
     }
 
-    /// `ebb plan` shows what a teardown would do once the locks are free.
+    /// Replaces the plan with a refusal if a lock stops its stack, except in `ebb plan`. `ebb plan` shows what a teardown would
+    /// do once the locks are free.
     fn heeding_locks(&self, request: &Request, plan: Plan) -> Plan {
         if self.steps.mode == Mode::OnlyPlan { plan } else { locks::judge_again(request.stack.as_str(), plan, &self.locked) }
     }
 
-    /// For a stack to which no one has agreed ahead. While a lock is held, no teardown starts without a plan, because only that shows a key.
+    /// Plans, shows and asks as the mode demands, for a stack to which no one has agreed ahead. While a lock is held, no teardown
+    /// starts without a plan, because only that shows a key.
     pub(super) async fn prepare(&self, request: &Request) -> Result<Prepared> {
         if self.locked.is_empty() {
             return self.steps.prepare(request, None).await;
@@ -156,8 +158,9 @@ impl Several<'_> {
         self.steps.review(&self.request_with(n, []), plan, layout)
     }
 
-    /// A stack can have access to the data of its own importer, which is deleted first. That grant may only be ignored if the stack
-    /// would then be deleted, too. A round of plans finds that out, also where the teardowns have no plans.
+    /// Finds out whose grants count because their stack would stay. A stack can have access to the data of its own importer,
+    /// which is deleted first. That grant may only be ignored if the stack would then be deleted, too. A round of plans finds
+    /// that out, also where the teardowns have no plans.
     pub(super) async fn check_producers(&self) -> Result<()> {
         if self.group.stacks.iter().all(|row| row.granted_to.is_empty()) {
             return Ok(());
@@ -170,7 +173,8 @@ impl Several<'_> {
         Ok(())
     }
 
-    /// A stack that would not start has its refusal in place of a plan.
+    /// Plans all stacks in their order, and returns each plan with the number of its stack. A stack that would not start has its
+    /// refusal in place of a plan.
     async fn plan_all(&self) -> Result<Vec<(usize, Planned)>> {
         let plan = async |members: &[usize]| match members {
             _ if self.are_blocked(members) => self.plan_to_wait(members).await,
@@ -181,6 +185,7 @@ impl Several<'_> {
         Ok(self.stacks.iter().enumerate().filter_map(|(n, stack)| Some((n, stack.planned.take()?))).collect())
     }
 
+    /// Stores the plan of the stack `n`, which assumes those before it, and whether the stack would stay.
     async fn plan_stack(&self, n: usize) -> Result<()> {
         let stack = &self.stacks[n];
         let asked = self.assuming(self.request_with(n, []), self.before(n));
@@ -193,8 +198,9 @@ impl Several<'_> {
         Ok(())
     }
 
-    /// The first plans show whether the members can start together. Only then is it known what each retains, such as a table with
-    /// the key of another member. So each gets a second plan, which assumes the first ones of the others.
+    /// Plans the members of a cycle, and lets all stay if one plan is not clean. The first plans show whether the members can
+    /// start together. Only then is it known what each retains, such as a table with the key of another member. So each gets a
+    /// second plan, which assumes the first ones of the others.
     async fn plan_cycle(&self, members: &[usize]) -> Result<()> {
         let stays = |n: &usize| self.stacks[*n].stays.get();
         let mut open = members.to_vec();
@@ -211,6 +217,7 @@ impl Several<'_> {
         if unclean.is_empty() { Ok(()) } else { self.plan_to_wait(&others).await }
     }
 
+    /// Plans these members at the same time, each assuming the plans before it and those of the `assumed` members.
     async fn plan_members(&self, members: &[usize], assumed: &[usize]) -> Result<()> {
         let plan = |&n: &usize| async move {
             let request = self.request_with(n, self.group.stacks[n].goes_with.iter().map(|other| &self.group.stacks[*other]));
@@ -226,6 +233,7 @@ impl Several<'_> {
         Ok(())
     }
 
+    /// Lets these stacks stay, and stores their refusals in place of plans.
     async fn plan_to_wait(&self, stacks: &[usize]) -> Result<()> {
         for (&n, ended) in stacks.iter().zip(self.let_wait(stacks).await?) {
             let plan = Plan { ended, resources: Vec::new(), effects: Vec::new() };
@@ -254,6 +262,7 @@ impl Several<'_> {
         self.group.stacks.get(n).is_some_and(|row| !row.goes_with.is_empty())
     }
 
+    /// Says whether the stack `n` is in a cycle, and this plan of it is not clean.
     fn stops_its_cycle(&self, n: usize, plan: &Plan) -> bool {
         self.is_in_cycle(n) && !result_of(&plan.ended).is_clean_plan()
     }

@@ -13,7 +13,7 @@ use crate::teardown::route::Wait;
 use crate::teardown::steps::Prepared;
 
 impl Several<'_> {
-    /// `ebb destroy`.
+    /// Runs `ebb destroy`: tears the stacks down in their order, and offers one command for several that stay for a lock.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
         let ended = self.tear_down_in_order().await;
         // Also after an error, because the stacks that have ended have left their teardown to this command.
@@ -23,6 +23,7 @@ impl Several<'_> {
         ended
     }
 
+    /// Records the refusals of locked stacks, plans and asks, and tears the others down. Returns the worst exit code.
     async fn tear_down_in_order(&self) -> Result<ExitCode> {
         let mut ends = self.ends();
         if self.staying_together().is_some() {
@@ -62,6 +63,7 @@ impl Several<'_> {
         if self.locked.is_empty() || others.is_empty() { None } else { Some((first, others)) }
     }
 
+    /// Tears down the stack `n`, which is in no cycle. If another stack comes after it, it waits even with `--no-wait`.
     async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {
         let prepared = match self.stacks[n].agreed.take() {
             Some(agreed) => Prepared::Ready(agreed.ready.into()),
@@ -78,6 +80,7 @@ impl Several<'_> {
         Ok(())
     }
 
+    /// Ends these stacks without a teardown, because a lock or another stack stops them.
     pub(super) async fn end_waiting(&self, stacks: &[usize], ends: &Ends<'_>) -> Result<()> {
         for (&n, ended) in stacks.iter().zip(self.let_wait(stacks).await?) {
             ends.end(n, ended).await;
@@ -85,6 +88,7 @@ impl Several<'_> {
         Ok(())
     }
 
+    /// Records and prints the end of the stack `n`, and notes whether it stays.
     pub(super) async fn end(&self, n: usize, mut ended: Ended, ends: &Ends<'_>) {
         if let Some(warning) = locks::warning(&self.locked) {
             ended.output.warnings.push(Warning::new(WarningKind::General, &warning));

@@ -23,6 +23,7 @@ impl Several<'_> {
         Ok(ends)
     }
 
+    /// Returns the refusal of the stack `n`, which names the lock or the `staying` stack that stops it. It may make a dry run.
     async fn why_it_waits(&self, n: usize, staying: &[usize]) -> Result<Ended> {
         if let Some(refusal) = &self.stacks[n].lock_refusal {
             return Ok(refusal.clone());
@@ -60,6 +61,7 @@ impl Several<'_> {
         Ok(self.not_started(n, RunResult::ActiveImports, &why))
     }
 
+    /// Makes up the end of the stack `n`, for which no execution has run.
     pub(super) fn not_started(&self, n: usize, result: RunResult, why: &str) -> Ended {
         let region = Some(self.stacks[n].named.region.clone()).filter(|region| !region.is_empty());
         let mut output = RunOutput { region, ..RunOutput::new(result, why) };

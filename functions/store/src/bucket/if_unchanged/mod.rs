@@ -65,6 +65,7 @@ pub async fn write(
     }
 }
 
+/// Writes `document` as JSON in place of the object with this ETag, or creates it without an ETag. Returns the new ETag.
 pub async fn write_json(
     bucket: &dyn Bucket,
     clock: &dyn Clock,

@@ -33,13 +33,14 @@ impl<'a> Update<'a> {
         Update { bucket, clock, key, is_probably_new: false }
     }
 
-    /// The first try reads nothing.
+    /// Lets the first try assume that there is no object, so that it reads nothing.
     pub(crate) fn probably_new(self) -> Self {
         Update { is_probably_new: true, ..self }
     }
 
-    /// `edit` gets the body, or `None` if there is no object, and also returns the caller's result. It can get a body that already
-    /// has its change. The error is `Changed` if someone else was faster each time.
+    /// Reads, edits and writes the object, up to `TRIES` times. `edit` gets the body, or `None` if there is no object, and also
+    /// returns the caller's result. It can get a body that already has its change. The error is `Changed` if someone else was
+    /// faster each time.
     pub(crate) async fn run<T>(self, edit: impl Fn(Option<&[u8]>) -> (Edit, T)) -> Result<T, ChangeError> {
         let Update { bucket, clock, key, .. } = self;
         for tried in 1..=TRIES {
@@ -58,13 +59,14 @@ impl<'a> Update<'a> {
         Err(ChangeError::Changed)
     }
 
+    /// Reads the object, but returns `None` without a request in the first try for one that is probably new.
     async fn read(self, tried: u32) -> Result<Option<ebb_model::Object>, BucketError> {
         if self.is_probably_new && tried == 1 { Ok(None) } else { self.bucket.get(self.key).await }
     }
 }
 
-/// Writers that have lost together must not come back together. Their edits differ, so these spread them, and a simulation stays
-/// repeatable.
+/// Returns the pause after a lost try, which grows with each try and depends on the edit. Writers that have lost together must
+/// not come back together. Their edits differ, so these spread them, and a simulation stays repeatable.
 fn pause(tried: u32, edit: &Edit) -> Duration {
     let mut hasher = DefaultHasher::new();
     edit.hash(&mut hasher);

@@ -4,6 +4,7 @@ use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use ebb_model::{BucketError, BucketErrorKind, text};
 
+/// Converts an error of the SDK. Without a readable answer, its kind is `Unknown`, because S3 may have executed the request.
 pub fn error_of<E>(operation: &'static str, key: &str, error: &SdkError<E, HttpResponse>) -> BucketError
 where
     E: ProvideErrorMetadata + std::error::Error + 'static,

@@ -4,7 +4,8 @@ use aws_sdk_s3::types::{ExpirationStatus, LifecycleRule};
 use ebb_model::aws::{Expiry, ExpiryRule};
 use ebb_model::time::duration::DAY;
 
-/// `None` if the rule deletes no current object, or only those with a tag. Ebb's objects have none, and can have any size.
+/// Returns the rule's prefix and expiry, or `None` if it deletes no current object, or only those with a tag. Ebb's objects have
+/// none, and can have any size.
 pub(super) fn expiry_rule(rule: &LifecycleRule) -> Option<ExpiryRule> {
     let (filter, expiration) = (rule.filter(), rule.expiration()?);
     let and = filter.and_then(|filter| filter.and());

@@ -63,14 +63,17 @@ impl S3Bucket {
         S3Bucket { presigner, ..self }
     }
 
+    /// Returns the error for an answer of S3 that makes no sense.
     fn invalid(&self, operation: &'static str, key: &str, message: &str) -> BucketError {
         BucketErrorKind::Other.error(operation, key, "InvalidResponse", message)
     }
 
+    /// Returns the ETag of an answer, and fails if it is missing or empty.
     fn etag(&self, operation: &'static str, key: &str, etag: Option<String>) -> Result<String, BucketError> {
         etag.filter(|tag| !tag.is_empty()).ok_or_else(|| self.invalid(operation, key, "the answer has no ETag"))
     }
 
+    /// Reads a whole body. A broken or late one is the error `Unknown`.
     async fn body(&self, operation: &'static str, key: &str, body: ByteStream) -> Result<Bytes, BucketError> {
         let unread = |code: &str, why: &str| BucketErrorKind::Unknown.error(operation, key, code, why);
         match tokio::time::timeout(BODY_TIMEOUT, body.collect()).await {
@@ -80,6 +83,7 @@ impl S3Bucket {
         }
     }
 
+    /// Reads an object, or a version or range of it. Returns `None` if that does not exist, and fails if it is too large.
     async fn read(&self, key: &str, version: Option<String>, range: Option<String>) -> Result<Option<Object>, BucketError> {
         const OPERATION: &str = "GetObject";
         let date = Arc::new(Mutex::new(None));
@@ -103,6 +107,7 @@ impl S3Bucket {
         Ok(Some(Object { body, etag, date, metadata, last_modified, kms_key: answer.ssekms_key_id }))
     }
 
+    /// Deletes these versions in one call, and returns those that S3 has refused to delete.
     async fn delete_batch(&self, batch: &[Version]) -> Result<Vec<Version>, BucketError> {
         const OPERATION: &str = "DeleteObjects";
         let first = batch.first().map_or(self.name.as_str(), |version| version.key.as_str());

@@ -35,7 +35,8 @@ pub async fn write_run(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> 
     }
 }
 
-/// Returns the oldest run's ID if the index is full. It has no lock; the last write wins. The error is the text of a warning.
+/// Adds the run to the `old` index of events, and writes it. Returns the oldest run's ID if the index is full. It has no lock;
+/// the last write wins. The error is the text of a warning.
 async fn add_to_index(
     bucket: &dyn Bucket,
     key: &StackKey,
@@ -91,6 +92,7 @@ async fn remove(bucket: &dyn Bucket, folder: &str, which: impl Fn(&str) -> bool)
     warnings
 }
 
+/// Joins `what` and the error into a warning that is safe to show.
 fn warning(what: &str, error: &BucketError) -> String {
     text::display(&format!("{what}: {error}"))
 }

@@ -15,7 +15,7 @@ pub(crate) struct Indexes {
 }
 
 impl Indexes {
-    /// Reads all indexes. Changes nothing.
+    /// Reads all indexes, and keeps those that list the stack or cannot be read. Changes nothing.
     pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Self {
         let (mut keys, warning) = match keys_under(bucket, &key.exports_folder()).await {
             Ok(keys) => (keys, None),
@@ -39,6 +39,7 @@ impl Indexes {
     }
 }
 
+/// Removes the stack's entries from one index. The error is the text of a warning.
 async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Result<(), String> {
     let edit = |body: Option<&[u8]>| match body.map(|body| without_stack(body, key, clock.now())) {
         // cdkd rebuilds a missing index from the states when it needs it.

@@ -54,6 +54,7 @@ impl KnownHistories {
 }
 
 impl OtherHistories {
+    /// Reads which keys the data of these stacks has had. After `LONGEST`, it returns what it has, with a gap.
     pub async fn read(
         bucket: &dyn Bucket,
         clock: &dyn Clock,
@@ -77,7 +78,8 @@ impl OtherHistories {
 }
 
 impl OtherStack<'_> {
-    /// It changes with each deployment. `None` if a state is unreadable.
+    /// Returns the key of the stack's history in the cache, a digest of its states' keys and ETags. It changes with each
+    /// deployment. `None` if a state is unreadable.
     fn name_in_memory(&self, bucket: &dyn Bucket) -> Option<String> {
         let mut name = bucket.name().to_owned();
         for state in &self.states {
@@ -86,6 +88,7 @@ impl OtherStack<'_> {
         Some(text::digest(name.as_bytes()))
     }
 
+    /// Says whether the stack is deployed, torn down in part, or has an unreadable state.
     fn today(&self) -> StackToday {
         let mut today = StackToday::Deployed;
         for state in &self.states {
@@ -97,7 +100,8 @@ impl OtherStack<'_> {
         today
     }
 
-    /// Also returns why the history is not whole.
+    /// Returns the keys that the stack's data has had, from memory or from the old versions of its states. Also returns why the
+    /// history is not whole.
     async fn read(
         &self,
         bucket: &dyn Bucket,

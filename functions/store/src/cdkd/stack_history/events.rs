@@ -63,6 +63,7 @@ impl Events {
         Ok(ids)
     }
 
+    /// Reads the index and the runs of the stack's present life, at most `MOST_RUNS`. What Ebb may not read is a gap.
     pub async fn read(bucket: &dyn Bucket, key: &StackKey, state: StateNow) -> Result<Events, BucketError> {
         let mut events = Events::default();
         let folder = key.deployments();

@@ -24,7 +24,7 @@ pub struct RunFile {
 }
 
 impl RunFiles {
-    /// `objects` are a listing, so they are sorted.
+    /// Groups the files of events under `prefix` by stack. `objects` are a listing, so they are sorted.
     pub fn among(objects: &[ListedObject], prefix: &str) -> RunFiles {
         let folder = format!("{prefix}/");
         let mut files: BTreeMap<StackRef, Vec<RunFile>> = BTreeMap::new();
@@ -40,7 +40,7 @@ impl RunFiles {
         RunFiles(files)
     }
 
-    /// The oldest first, because an ID begins with the start of its run.
+    /// Returns the stack's files, the oldest first, because an ID begins with the start of its run.
     pub fn for_stack(&self, stack: &StackRef) -> &[RunFile] {
         self.0.get(stack).map(Vec::as_slice).unwrap_or_default()
     }
@@ -55,7 +55,8 @@ impl RunFiles {
 }
 
 impl RunFile {
-    /// `None` if that time was still in the future when S3 got the file. A wrong clock must not keep a stack young for years.
+    /// Returns the start that the run's ID says. `None` if that time was still in the future when S3 got the file. A wrong clock
+    /// must not keep a stack young for years.
     fn started_at(&self) -> Option<Millis> {
         let written_at = self.object.written_at;
         start_of_run(&self.id).filter(|start| written_at == 0 || *start <= written_at + MOST_SKEW)
@@ -90,6 +91,7 @@ impl KnownRuns {
         None
     }
 
+    /// Returns how the run in this file has ended, from memory if it can. `None` if it is no push or the file is gone.
     async fn end_of(&self, bucket: &dyn Bucket, file: &ListedObject) -> Option<PushEnd> {
         let name = format!("{}/{} {}", bucket.name(), file.key, file.etag);
         if let Some(end) = self.ends().get(&name) {

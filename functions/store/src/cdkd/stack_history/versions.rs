@@ -46,6 +46,7 @@ struct Old<'a> {
 }
 
 impl Versions {
+    /// Lists the versions of the states of the stack and its nested stacks in its region. A denied or cut listing is no error.
     pub async fn list(bucket: &dyn Bucket, key: &StackKey) -> Result<Versions, BucketError> {
         let mut versions = Versions::default();
         let start = format!("{}/{}", key.prefix, nesting::start_of_nested(&key.stack));
@@ -73,7 +74,8 @@ impl Versions {
         Ok(versions)
     }
 
-    /// For another stack than the run's, of which a sample is enough. Otherwise one old platform would hold the key of every preview.
+    /// Lists the versions like `list`, but too many of them are no gap. For another stack than the run's, of which a sample is
+    /// enough. Otherwise one old platform would hold the key of every preview.
     pub(super) async fn list_for_sample(bucket: &dyn Bucket, key: &StackKey) -> Result<Versions, BucketError> {
         let mut versions = Versions { is_sample_enough: true, ..Versions::list(bucket, key).await? };
         versions.gaps.0.retain(|gap| gap != TOO_MANY);
@@ -97,12 +99,12 @@ impl Versions {
         }
     }
 
-    /// What it costs to read those that are worth it.
+    /// Returns the size of the old versions that `add_to` would read.
     pub fn bytes(&self) -> u64 {
         self.sample(&self.old()).bytes
     }
 
-    /// Reads those that are worth it into the `history`.
+    /// Reads a bounded sample of the old versions into the `history`, and returns the gaps.
     pub async fn add_to(mut self, history: &mut History, bucket: &dyn Bucket) -> Result<Gaps, BucketError> {
         let mut gaps = std::mem::take(&mut self.gaps);
         let old = self.old();
@@ -128,11 +130,13 @@ impl Versions {
         Ok(gaps)
     }
 
+    /// Chooses the old versions that are worth reading, within the limit of bytes.
     fn sample(&self, old: &[Old<'_>]) -> Sample {
         let most_bytes = if self.is_sample_enough { MOST_BYTES_OF_OTHERS } else { MOST_BYTES };
         sample(&Vec::from_iter(old.iter().map(Old::sizes)), most_bytes)
     }
 
+    /// Returns the versions that are neither current nor delete markers.
     fn old(&self) -> Vec<Old<'_>> {
         let mut old = Vec::new();
         for (stack, all) in &self.by_stack {
@@ -169,13 +173,15 @@ impl Old<'_> {
         &self.all[self.position]
     }
 
+    /// Returns the size of this version and of those before and after it, with 0 for a missing one.
     fn sizes(&self) -> Sizes {
         let before = self.all[..self.position].last().map_or(0, |version| version.size);
         let after = self.all.get(self.position + 1).map_or(0, |version| version.size);
         Sizes { before, own: self.version().size, after }
     }
 
-    /// With the next version of which Ebb knows the resources, if it reads the `chosen` ones, which are sorted.
+    /// Describes this version with the time of the next one of which Ebb knows the resources, if it reads the `chosen` ones,
+    /// which are sorted.
     fn among(&self, chosen: &[&Old<'_>]) -> OldVersion {
         let at = self.version().written_at;
         let mut found = OldVersion { id: self.version().id.clone(), at, next_at: at, is_last: false };

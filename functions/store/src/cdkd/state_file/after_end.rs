@@ -27,6 +27,7 @@ pub(crate) async fn write_retained(bucket: &dyn Bucket, clock: &dyn Clock, recor
     Some(text::display(&format!("{} was not written, {effect}: {why}", key.retained())))
 }
 
+/// Adds the retained resources to `retained.json`, and writes it again with S3's time if the clocks differ.
 async fn try_write_retained(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -57,7 +58,7 @@ async fn try_write_retained(
     Ok(())
 }
 
-/// One request for most stacks. An existing file stays as it is.
+/// Creates an empty `retained.json`, with one request for most stacks. An existing file stays as it is.
 async fn create_empty(bucket: &dyn Bucket, clock: &dyn Clock, path: &str) -> Result<(), ChangeError> {
     let put = Put::json(serde_json::json!(RetainedFile::default()).to_string());
     match bucket.put(path, put.clone(), When::Absent).await {

@@ -13,8 +13,8 @@ use crate::bucket::if_unchanged::ChangeError;
 use crate::bucket::versions::purge_listed;
 use crate::purge;
 
-/// What cdkd needs to make the tokens and the names of a stack's resources. These files must not outlive the state: a later
-/// deployment could reuse a token or a name, and take a deleted resource for an existing one.
+/// Returns the keys of the files that cdkd needs to make the tokens and the names of a stack's resources. These files must not
+/// outlive the state: a later deployment could reuse a token or a name, and take a deleted resource for an existing one.
 pub(crate) fn ledgers(key: &StackKey) -> [String; 2] {
     [key.create_tokens(), key.stack_instance()]
 }
@@ -39,7 +39,7 @@ pub(crate) async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger
     })
 }
 
-/// Only for a denial, because the next step of this result is to grant a right.
+/// Returns the error `LedgerNotDeletable`. It is only for a denial, because the next step of this result is to grant a right.
 fn not_deletable(ledger: &str, why: &str) -> RunError {
     RunResult::LedgerNotDeletable.because(format!("{ledger} could not be deleted: {why}"))
 }

@@ -29,7 +29,7 @@ pub(crate) struct MadeUp {
 }
 
 impl MadeUp {
-    /// With the resources of its journal.
+    /// Returns the empty state with the resources of its journal.
     pub(crate) fn into_doc(self) -> StateDoc {
         match &self.journal {
             Some(journal) => self.file.doc.with_journal(journal),
@@ -38,6 +38,7 @@ impl MadeUp {
     }
 }
 
+/// Makes up the empty state of a stack whose journal or events name resources, or returns `None` if they name none.
 pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<MadeUp>, BucketError> {
     if let Some(object) = bucket.get(&key.rollback_journal()).await?
         && let Some(journal) = Journal::parse(&object.body)
@@ -59,6 +60,7 @@ pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<M
     Ok(body.and_then(|body| file_of(key, body)).map(|file| MadeUp { file, journal: None }))
 }
 
+/// Wraps a made-up body as a state without an ETag, or returns `None` if it cannot be parsed.
 fn file_of(key: &StackKey, body: String) -> Option<StateFile> {
     let body = Bytes::from(body);
     Some(StateFile {
@@ -104,8 +106,9 @@ pub(crate) fn unfinished(prefix: &str, objects: &[ListedObject]) -> Vec<StackKey
     folders.into_keys().collect()
 }
 
-/// Call it before the `lock` is removed by force. If a later command has failed at that lock, the index is newer than the events of
-/// the cancelled deployment, and only the lock makes it [`unfinished`]. So this writes the newest events again, unchanged.
+/// Makes sure that a listing still shows a cancelled first deployment once its lock is gone. Call it before the `lock` is removed
+/// by force. If a later command has failed at that lock, the index is newer than the events of the cancelled deployment, and only
+/// the lock makes it [`unfinished`]. So this writes the newest events again, unchanged.
 pub async fn stay_unfinished(bucket: &dyn Bucket, lock: &str) -> Result<(), BucketError> {
     let Some(folder) = lock.strip_suffix("lock.json") else { return Ok(()) };
     let Some(key) = stack_at(&format!("{folder}rollback-journal.json")) else { return Ok(()) };
@@ -148,7 +151,7 @@ fn stack_of(prefix: &str, object: &str) -> Option<StackKey> {
     }
 }
 
-/// The same under any prefix.
+/// Returns the stack of which `object` is the journal, under any prefix, or `None` for any other object.
 pub fn stack_at(object: &str) -> Option<StackKey> {
     stack_of(prefix_of(&format!("{}/state.json", object.strip_suffix("/rollback-journal.json")?))?, object)
 }

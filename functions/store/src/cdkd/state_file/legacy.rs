@@ -46,6 +46,7 @@ impl LegacyState<'_> {
     }
 }
 
+/// Returns the warning that the legacy state stays, because Ebb cannot read it.
 pub(super) fn unreadable(key: &StackKey) -> String {
     let at = key.legacy_state();
     text::display(&format!(
@@ -62,6 +63,7 @@ struct Rest {
 }
 
 impl Rest {
+    /// Divides the resources of a legacy state into those that the run knows and the others.
     fn from_legacy_state(legacy: &StateDoc, record: &RunRecord) -> Rest {
         let resources = record.resources.values().map(|row| (&*row.resource_type, &*row.physical_id));
         let orphans = record.traces.orphans.iter().map(|orphan| (&*orphan.resource_type, &*orphan.physical_id));

@@ -49,6 +49,7 @@ pub struct StateFile {
 }
 
 impl StateFile {
+    /// Returns the key of the object that has this state: the regional or the legacy one.
     pub(crate) fn object_key(&self) -> String {
         match self.layout {
             Layout::Regional => self.key.state(),
@@ -95,6 +96,7 @@ pub async fn read_accepting(bucket: &dyn Bucket, key: &StackKey, schemas: Schema
     Ok(made.map(|made| made.file))
 }
 
+/// Reads the state from the regional key, or else from the legacy one. Unlike `read`, it makes none up.
 async fn read_stored(bucket: &dyn Bucket, key: &StackKey, schemas: Schemas) -> Result<Option<StateFile>> {
     match get(bucket, &key.state()).await? {
         Some(object) => parsed(key, Layout::Regional, object, schemas).map(Some),
@@ -111,7 +113,7 @@ pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Sta
     Ok(made.map(from_journal::MadeUp::into_doc))
 }
 
-/// The same, but `None` for a stack that has only a journal or events.
+/// Reads a state like `read_only`, but returns `None` also for a stack that has only a journal or events.
 pub async fn read_written(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
     match get(bucket, &key.state()).await? {
         Some(object) => StateDoc::parse_to_read(&object.body, Layout::Regional).map(Some),
@@ -119,6 +121,7 @@ pub async fn read_written(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<
     }
 }
 
+/// Reads the legacy state, or returns `None` if there is none or it belongs to another region.
 async fn read_legacy(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     let Some(object) = get(bucket, &key.legacy_state()).await? else {
         return Ok(None);
@@ -178,6 +181,7 @@ pub(crate) async fn write_trimmed(
     Ok(Written { etag, warnings })
 }
 
+/// Parses an object as a state of one of these schemas, with the facts in its metadata.
 fn parsed(key: &StackKey, layout: Layout, object: Object, schemas: Schemas) -> Result<StateFile> {
     let doc = StateDoc::parse_accepting(&object.body, layout, schemas)?;
     let deployed_at = deployed_at(&object);

@@ -13,7 +13,8 @@ pub async fn keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<StackKey>> {
     Ok(lock::with_journals(bucket, &Run { stack: root_of(&run.stack).to_owned(), ..run.clone() }).await?)
 }
 
-/// The states by stack. One that cannot be used says nothing: `retainResources` is the way out for it.
+/// Reads the states by stack, and leaves out those that are missing or invalid. One that cannot be used says nothing:
+/// `retainResources` is the way out for it.
 pub async fn read(bucket: &dyn Bucket, keys: &[StackKey]) -> Result<BTreeMap<String, StateDoc>> {
     let reads: Vec<_> = keys.iter().map(|key| super::read_only(bucket, key)).collect();
     let mut states = BTreeMap::new();
@@ -53,7 +54,8 @@ pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> R
     Ok(true)
 }
 
-/// No one can count on a state that cannot be read. A passing error is left to the caller, which tries again.
+/// Returns `false` for a state that cannot be read, because no one can count on it. A passing error is left to the caller, which
+/// tries again.
 fn unknown(run_error: ebb_model::RunError) -> Result<bool> {
     if run_error.run_result == RunResult::Error { Err(run_error) } else { Ok(false) }
 }

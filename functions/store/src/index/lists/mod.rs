@@ -49,10 +49,12 @@ enum Extent {
 }
 
 impl Lists {
+    /// Returns an empty cache that never writes the stored index.
     pub(crate) fn read_only() -> Lists {
         Lists { is_read_only: true, ..Lists::default() }
     }
 
+    /// Returns a copy of what it knows, which never writes the stored index.
     pub(crate) fn fork(&self) -> Lists {
         Lists { known: Mutex::new(self.known().clone()), ..Lists::read_only() }
     }
@@ -62,7 +64,8 @@ impl Lists {
         self.among(bucket, prefix, "", |_| true).await
     }
 
-    /// The same for the stacks that `is_meant` takes, whose names all begin with `start`. It reads no other list.
+    /// Reads the lists under `prefix` of the stacks that `is_meant` takes, whose names all begin with `start`. It reads no other
+    /// list.
     pub async fn among(
         &self,
         bucket: &dyn Bucket,
@@ -83,7 +86,7 @@ impl Lists {
         Ok(self.with_unreadable(bucket).await?.into_iter().filter_map(|(key, list)| Some((key, list?))).collect())
     }
 
-    /// The same, with `None` for each list that cannot be read.
+    /// Reads the lists under all prefixes, with `None` for each that cannot be read. An error that can pass fails the call.
     pub async fn with_unreadable(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Option<Arc<List>>)>> {
         let by_prefix = list(bucket, FOLDER).await?;
         let reads: Vec<_> = by_prefix.iter().map(|(prefix, listed)| self.read(bucket, prefix, listed, Extent::All)).collect();
@@ -98,6 +101,7 @@ impl Lists {
         Ok(all)
     }
 
+    /// Reads the `listed` ones, through the stored index if many are not in memory. Updates that index if it lacks many of all.
     async fn read(&self, bucket: &dyn Bucket, prefix: &str, listed: &[Listed], extent: Extent) -> Vec<StackList> {
         if listed.iter().filter(|one| self.remembered(bucket, one).is_none()).count() <= FEW {
             return self.each(bucket, listed).await;
@@ -125,7 +129,8 @@ impl Lists {
         is_stored
     }
 
-    /// Lists that cannot be read or that find no room are never stored, so they must not cause a write each time.
+    /// Writes the index of the remembered lists, if that adds more than `FEW`. Lists that cannot be read or that find no room are
+    /// never stored, so they must not cause a write each time.
     async fn write(&self, bucket: &dyn Bucket, file: IndexFile, listed: &[Listed], is_stored: &[bool]) {
         let known = Vec::from_iter(listed.iter().map(|one| self.remembered(bucket, one)));
         let mut index = StoredLists::new();
@@ -140,6 +145,7 @@ impl Lists {
         }
     }
 
+    /// Returns each list from memory, or else from the bucket, in the order of `listed`.
     async fn each(&self, bucket: &dyn Bucket, listed: &[Listed]) -> Vec<StackList> {
         let known = Vec::from_iter(listed.iter().map(|one| self.remembered(bucket, one)));
         // Only the missing ones, because a list from memory would take the place of a request among those that run at once.
@@ -154,6 +160,7 @@ impl Lists {
         all
     }
 
+    /// Reads a list from the bucket, and remembers it. A missing one is empty.
     async fn fetch(&self, bucket: &dyn Bucket, key: &str) -> Result<Arc<List>, LeftoversError> {
         match bucket.get(key).await? {
             Some(object) => self.remember(bucket, key, &object.etag, &object.body),
@@ -161,6 +168,7 @@ impl Lists {
         }
     }
 
+    /// Parses a list, stores it in memory under its key and ETag, and returns it.
     fn remember(&self, bucket: &dyn Bucket, key: &str, etag: &str, text: &[u8]) -> Result<Arc<List>, LeftoversError> {
         let list = Arc::new(parse(key, Some(text))?);
         let known = KnownList { etag: etag.to_owned(), text: Bytes::copy_from_slice(text), list: list.clone() };
@@ -168,6 +176,7 @@ impl Lists {
         Ok(list)
     }
 
+    /// Returns the list from memory, or `None` if it is not there with the listed ETag.
     fn remembered(&self, bucket: &dyn Bucket, one: &Listed) -> Option<Arc<KnownList>> {
         self.known().get(&format!("{}/{}", bucket.name(), one.key)).filter(|known| known.etag == one.etag).cloned()
     }
@@ -188,6 +197,7 @@ async fn list(bucket: &dyn Bucket, start: &str) -> Result<BTreeMap<String, Vec<L
     Ok(by_prefix)
 }
 
+/// Returns the stack whose list of leftovers is at `key`, or `None` for any other object.
 fn stack_of(key: &str) -> Option<StackKey> {
     let (place, region) = key.strip_prefix(FOLDER)?.strip_suffix(".json")?.rsplit_once('/')?;
     let (prefix, stack) = place.rsplit_once('/')?;

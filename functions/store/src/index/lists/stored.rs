@@ -39,7 +39,7 @@ impl<'a> StoredLists<'a> {
         StoredLists { index_version: VERSION, ..StoredLists::default() }
     }
 
-    /// A damaged index is empty.
+    /// Parses an index. A damaged one is empty.
     pub(super) fn parse(body: &'a [u8]) -> Self {
         serde_json::from_slice(body).unwrap_or_default()
     }
@@ -50,7 +50,7 @@ impl<'a> StoredLists<'a> {
         (entry.checksum == checksum(etag, entry.list)).then_some(entry.list.get())
     }
 
-    /// Returns whether it has the list now.
+    /// Adds a list unless there is no room or it is not JSON. Returns whether it has the list now.
     pub(super) fn add(&mut self, key: &str, etag: &str, text: &'a [u8]) -> bool {
         let bytes = self.bytes + key.len() + etag.len() + text.len() + BYTES_AROUND_A_LIST;
         if bytes > MOST_BYTES {

@@ -66,6 +66,7 @@ struct Range<'a> {
 }
 
 impl Range<'_> {
+    /// Lists the objects of this range, page after page.
     async fn list(mut self, pages: &impl Pages, prefix: &str, limit: usize) -> Result<Vec<ListedObject>, BucketError> {
         let mut objects = Vec::new();
         loop {
