@@ -147,8 +147,11 @@ impl Call {
 fn minutes(offset: &str) -> Option<i32> {
     let (sign, time) = (offset.get(..1)?, offset.get(1..)?);
     let (hours, minutes) = time.split_once(':')?;
-    let minutes =
-        hours.parse::<i32>().ok().filter(|hours| *hours < 24)? * 60 + minutes.parse::<i32>().ok().filter(|m| *m < 60)?;
+    let (hours, minutes) = (hours.parse::<u8>().ok()?, minutes.parse::<u8>().ok()?);
+    if hours >= 24 || minutes >= 60 {
+        return None;
+    }
+    let minutes = i32::from(hours) * 60 + i32::from(minutes);
     Some(if sign == "-" { -minutes } else { minutes })
 }
 

@@ -59,7 +59,7 @@ pub(super) async fn dismiss(args: &DismissArgs, app: &App, screen: &Screen) -> R
     }
     let Dismissed { dismissed, risks } = send(&answers, app, screen).await?;
     let mut message = format!("{} dismissed; nothing in AWS was changed", count(dismissed, "leftover"));
-    let accounts = Vec::from_iter(answers.found.iter().map(|before_slash| app.account_of(&before_slash.place).to_owned()));
+    let accounts = Vec::from_iter(answers.found.iter().map(|found| app.account_of(&found.place).to_owned()));
     if !accounts.is_empty() {
         message += &format!(" ({})", accounts_in_words(&accounts));
     }

@@ -39,8 +39,6 @@ pub struct Seen {
     pub is_parsed: bool,
     /// What protects this state, in words.
     pub protection: Option<String>,
-    /// Has no effect: the grants of a stack count whether or not a person keeps it.
-    pub is_kept: bool,
     /// It is nested in the run's stack, and stays.
     pub is_inside: bool,
     /// The request names it in `goesWith`, and neither a guardrail for names nor a person keeps it.

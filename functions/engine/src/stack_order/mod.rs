@@ -105,6 +105,16 @@ pub(crate) fn levels(after: &[Vec<usize>]) -> Vec<usize> {
     levels
 }
 
+/// Returns when the last teardown ends, if each stack takes its `seconds` and starts as soon as its `edges` allow.
+pub fn longest_chain(seconds: &[u64], edges: &[Edge]) -> u64 {
+    let graph = DiGraphMap::<usize, ()>::from_edges(edges);
+    let mut ends = seconds.to_vec();
+    for node in sorted(&Vec::from_iter(0..seconds.len()), edges, |node| node) {
+        ends[node] += graph.neighbors_directed(node, petgraph::Incoming).map(|before| ends[before]).max().unwrap_or(0);
+    }
+    ends.into_iter().max().unwrap_or(0)
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -124,6 +134,13 @@ mod tests {
     fn consumers_come_first_and_then_the_smallest_key() {
         assert_eq!(sorted(&[0, 1, 2, 3], &[(3, 0), (2, 1)], |n| n), [2, 1, 3, 0]);
         assert_eq!(sorted(&[1, 3], &[(3, 0), (2, 1)], |n| n).len(), 1, "an edge from outside counts");
+    }
+
+    /// A stack that shares a resource can follow one with a higher number.
+    #[test]
+    fn the_longest_chain_follows_edges_in_both_directions_of_the_numbers() {
+        assert_eq!(longest_chain(&[1, 20, 300, 4], &[]), 300);
+        assert_eq!(longest_chain(&[1, 20, 300, 4], &[(1, 2), (2, 0), (3, 0)]), 321);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use ebb_engine::stack_order;
 use ebb_model::request::PlanName;
 use ebb_model::{Request, RunResult};
 use ebb_render::advice::{End, Lock, Occasion, Situation, advise, step};
@@ -80,17 +81,17 @@ impl Several<'_> {
         if !plans.is_empty() {
             let seconds: Option<Vec<u64>> = seconds.into_iter().collect();
             screen.forget_warnings();
-            crate::plan::print_several(&plans, &left_out, seconds.map(|each| self.longest_chain(each)), screen);
+            crate::plan::print_several(&plans, &left_out, seconds.map(|each| self.longest_chain(&each)), screen);
         }
     }
 
     /// When the last teardown ends, if each takes these `seconds`. A stack comes after those that it waits for.
-    fn longest_chain(&self, mut seconds: Vec<u64>) -> u64 {
+    fn longest_chain(&self, seconds: &[u64]) -> u64 {
+        let mut edges = Vec::new();
         for n in 0..seconds.len() {
-            let start = self.before(n).map(|other| seconds[other]).max().unwrap_or(0);
-            seconds[n] += start;
+            edges.extend(self.before(n).map(|other| (other, n)));
         }
-        seconds.into_iter().max().unwrap_or(0)
+        stack_order::longest_chain(seconds, &edges)
     }
 
     /// Prints one command for the `first` stack and those that the `end` names.

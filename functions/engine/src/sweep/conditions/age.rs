@@ -117,7 +117,7 @@ impl Tree {
     pub(crate) fn is_long_overdue(&self, select: &Select, now: Millis) -> bool {
         let period = self.facts.as_ref().ok().and_then(|facts| facts.period(select));
         let (Some(period), Some(pushed_at)) = (period, self.last_push_at(select)) else { return false };
-        select.counts_pushes() && now >= pushed_at.saturating_add(3 * period * 1000)
+        select.counts_pushes() && now >= pushed_at.saturating_add(period.saturating_mul(3 * 1000))
     }
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.

@@ -13,6 +13,7 @@ use super::select::Excluded;
 use super::stuck::StuckLeftover;
 use crate::leftovers::Tally;
 use crate::stack_order::group::Status;
+use crate::stack_order::longest_chain;
 
 mod finer_counts;
 mod location;
@@ -461,13 +462,13 @@ impl Estimate {
     fn from_outcomes(locations: &[LocationOutcome]) -> Self {
         let mut estimate = Estimate::default();
         for (selection, _) in locations.iter().filter_map(|location| location.read.as_ref()) {
-            let mut until: Vec<u64> = Vec::new();
-            for chosen in &selection.chosen {
-                let from = chosen.after.iter().filter_map(|importer| until.get(*importer)).max().copied().unwrap_or(0);
-                until.push(from + chosen.forecast.seconds);
-                estimate.one_by_one_seconds += chosen.forecast.seconds;
+            let (mut seconds, mut edges) = (Vec::new(), Vec::new());
+            for (n, chosen) in selection.chosen.iter().enumerate() {
+                seconds.push(chosen.forecast.seconds);
+                edges.extend(chosen.after.iter().chain(&chosen.follows).map(|before| (*before, n)));
             }
-            estimate.longest_chain_seconds = estimate.longest_chain_seconds.max(until.into_iter().max().unwrap_or(0));
+            estimate.one_by_one_seconds += seconds.iter().sum::<u64>();
+            estimate.longest_chain_seconds = estimate.longest_chain_seconds.max(longest_chain(&seconds, &edges));
         }
         estimate
     }

@@ -40,7 +40,7 @@ impl StateDoc {
         schemas.check(doc.newer_schema()).map(|()| doc)
     }
 
-    /// Reads and checks a state of any schema that is only compared or shown. It can be [too new](Self::too_new) for a change.
+    /// Reads and checks a state of any schema that is only compared or shown. It can be [too new](Self::newer_schema) for a change.
     pub fn parse_to_read(body: &[u8], layout: Layout) -> Result<Self> {
         size::check_one(body)?;
         let root = root(body)?;
