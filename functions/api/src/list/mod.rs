@@ -135,6 +135,7 @@ pub struct LastTeardown {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_state: Option<Millis>,
     /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](ebb_model::request::context::RequestContext::other_locks).
+    #[serde(rename = "requestBesideLocks")]
     #[serde(default, skip_serializing_if = "Option::is_none", with = "ebb_model::request::json::optional")]
     pub request_with_other_locks: Option<ebb_model::Request>,
     /// Whether someone has since pushed one of the stacks of that request.

@@ -154,3 +154,28 @@ fn check(input: &str) -> ebb_model::Result<SweepRequest> {
     let request = SweepRequest::parse(input)?;
     request.locations("cdkd").map(|_| request)
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::Choice;
+
+    #[derive(Parser)]
+    struct Line {
+        #[command(flatten)]
+        choice: Choice,
+    }
+
+    /// An unset variable of a script gives an empty value. Without that condition, the sweep would take every matching stack.
+    #[test]
+    fn an_empty_condition_is_refused() {
+        for (flag, valid) in
+            [("--older-than", "7d"), ("--due-tag", "expires"), ("--lifetime-tag", "ttl"), ("--state-bucket", "states")]
+        {
+            let input = |value: &str| Line::parse_from(["sweep", "Pr-*", flag, value]).choice.input("old");
+            assert!(input("").is_err(), "{flag}");
+            assert!(input(valid).is_ok(), "{flag}");
+        }
+    }
+}

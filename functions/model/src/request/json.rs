@@ -13,7 +13,10 @@ impl Request {
     /// Writes the input of a teardown. It has only the fields that say something, because Ebb refuses `null` and an empty list.
     pub fn to_json(&self) -> Value {
         let mut input = Value::Object(Map::new());
-        set(&mut input, "stack", &self.stack);
+        // The request that a sweep passes on has no stack yet.
+        if !self.stack.is_empty() {
+            set(&mut input, "stack", &self.stack);
+        }
         set(&mut input, "region", &self.region);
         set(&mut input, "confirm", &self.confirm);
         set(&mut input, "bucket", &self.bucket);
@@ -63,10 +66,11 @@ impl Request {
     }
 }
 
-/// Sets a field of an input, unless the value is `null`, `false` or empty.
+/// Sets a field of an input, unless the value is `null`, `false` or an empty collection. An empty text stays, because it is valid
+/// for `prefix`, and elsewhere must be refused: without its age, `--older-than "$UNSET"` would choose every stack.
 pub fn set(input: &mut Value, field: &str, value: impl Serialize) {
     let value = json!(value);
-    if ![json!(null), json!(false), json!(""), json!([]), json!({})].contains(&value) {
+    if ![json!(null), json!(false), json!([]), json!({})].contains(&value) {
         input[field] = value;
     }
 }
@@ -124,6 +128,14 @@ mod tests {
         let strict = Request::parse(&json!({"requestedBy": "210987654321", "request": input}).to_string()).unwrap();
         assert_eq!(strict.to_json(), input);
         assert_eq!(Request::from_json(&input), Request { requested_by: None, ..strict });
+    }
+
+    /// Without its empty prefix, a request would mean the stack of that name under `cdkd`.
+    #[test]
+    fn an_empty_text_is_not_a_missing_field() {
+        let input = json!({"stack": "Shop", "region": "", "confirm": "", "bucket": "", "prefix": ""});
+        assert_eq!(Request::from_json(&input).to_json(), input);
+        assert_eq!(Request::default().to_json(), json!({}));
     }
 
     #[test]

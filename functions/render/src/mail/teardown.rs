@@ -97,7 +97,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         saving: output.saving.clone(),
         report: output.report.clone(),
         requested_by: input["requestedBy"].as_str().filter(|account| is_account(account)).map(str::to_owned),
-        ..place(&output, &request, &ebb.home)
+        ..place(&output, &request, finished::request(input)["target"].is_null().then_some(&ebb.home))
     };
     let what = match (&detail.stack, &detail.region) {
         (Some(stack), Some(region)) => format!("{stack} in {region}"),
@@ -184,13 +184,13 @@ fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailV
 }
 
 /// Returns a detail with only the stack, the region and the accounts: from the output if it has valid ones, otherwise from the
-/// request.
-fn place(output: &RunOutput, request: &Request, home: &str) -> TeardownDetail {
+/// request. `home` is Ebb's account, or `None` if the input has a `target`, even an invalid one.
+fn place(output: &RunOutput, request: &Request, home: Option<&str>) -> TeardownDetail {
     let stack = [output.stack.as_deref(), Some(&request.stack)].into_iter().flatten().find(|stack| is_stack_name(stack));
     let region = [&output.region, &request.region].into_iter().flatten().find(|region| is_region(region));
     let target_account =
         request.target.as_ref().map(|target| account_of_role(&target.role_arn)).filter(|account| is_account(account));
-    let home = (stack.is_some() && request.target.is_none()).then_some(home);
+    let home = stack.and(home);
     let account = output.account.as_deref().filter(|account| is_account(account)).or(target_account).or(home);
     TeardownDetail {
         stack: stack.map(str::to_owned),

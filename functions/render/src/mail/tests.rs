@@ -135,6 +135,17 @@ fn an_event_is_reported_with_the_account_that_sent_it() {
     assert_eq!((&detail["requestedBy"], &detail["stack"]), (&json!("210987654321"), &json!("OrdersApi")));
 }
 
+#[test]
+fn a_request_with_an_invalid_target_is_not_reported_for_the_account_of_ebb() {
+    let account = |target: Value| {
+        let input = json!({"stack": "OrdersApi", "target": target});
+        detail(&finished("teardown", "FAILED", input))["account"].clone()
+    };
+    assert_eq!(account(Value::Null), "123456789012");
+    assert_eq!(account(json!("210987654321")), Value::Null);
+    assert_eq!(account(json!({"role": "ebb-target"})), Value::Null);
+}
+
 /// Without a region in the request, the run finds the region in the bucket.
 #[test]
 fn a_region_that_the_request_left_out_is_reported() {
