@@ -3,34 +3,41 @@
 
 use crate::prelude::*;
 
+/// Where a schedule is. Without a group, it is in the default one.
+struct Address<'r> {
+    name: &'r str,
+    group: Option<String>,
+}
+
 /// Deletes a schedule.
-/// If the record has neither a group nor any properties, Ebb searches all groups, and skips an ambiguous name.
 pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let (recorded, name) = name(r, cx)?;
-    let mut group = recorded.map_or_else(|| group_name(r), |group| Ok(Some(group)))?.map(str::to_owned);
-    if group.is_none() && r.properties.is_empty() {
-        let mut groups = groups_of(name, cx).await?;
-        if groups.len() > 1 {
-            let why = "several groups have a schedule with this name, and the state does not record the group";
-            return Err(ProviderError::skip(Code::MissingAddress, why));
-        }
-        group = groups.pop();
-        if group.is_none() {
-            return Ok(Progress::AlreadyGone);
-        }
-    }
+    let Some(Address { name, group }) = address(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     cx.aws.scheduler().delete_schedule().name(name).set_group_name(group).send().await.deleted()
 }
 
-/// Reads when the schedule was created, or nothing if the record has neither a group nor any properties.
+/// Reads when the schedule that the delete would hit was created.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    let (group, name) = name(r, cx)?;
-    let group = group.or(group_name(r)?).map(str::to_owned);
-    if group.is_none() && r.properties.is_empty() {
-        return Ok(Current::default());
-    }
+    let Some(Address { name, group }) = address(r, cx).await? else { return Ok(Current::default()) };
     let found = cx.aws.scheduler().get_schedule().name(name).set_group_name(group).send().await?;
     Ok(Current::created(found.creation_date().and_then(millis)))
+}
+
+/// Returns the recorded address of a schedule. If the record has neither a group nor any properties, Ebb searches all groups: it
+/// returns `None` if none has the name, and skips an ambiguous name.
+async fn address<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<Option<Address<'r>>> {
+    let (mut group, name) = name(r, cx)?;
+    if group.is_none() {
+        group = group_name(r)?;
+    }
+    if group.is_some() || !r.properties.is_empty() {
+        return Ok(Some(Address { name, group: group.map(str::to_owned) }));
+    }
+    let mut groups = groups_of(name, cx).await?;
+    if groups.len() > 1 {
+        let why = "several groups have a schedule with this name, and the state does not record the group";
+        return Err(ProviderError::skip(Code::MissingAddress, why));
+    }
+    Ok(groups.pop().map(|group| Address { name, group: Some(group) }))
 }
 
 /// The group and the name in a recorded id: a name, `group/name`, or an ARN that ends with `schedule/group/name`.

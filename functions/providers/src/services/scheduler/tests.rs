@@ -64,6 +64,32 @@ async fn a_name_in_two_groups_is_skipped() {
     script.assert_done();
 }
 
+/// For example a schedule that another deployment created under the same name. The check must find it wherever the delete would.
+#[tokio::test]
+async fn a_schedule_that_was_created_after_the_deployment_is_not_deleted() {
+    const GET: &[&str] = &["GET", "/schedules/nightly", "groupName=jobs"];
+    let records =
+        [("nightly", json!({ "GroupName": "jobs" })), ("jobs/nightly", json!({ "GroupName": "***" })), ("nightly", json!({}))];
+    for (id, properties) in records {
+        for (created, is_newer) in [(1_764_000_000, false), (1_764_900_000, true)] {
+            let mut bench = schedule(id, properties.clone());
+            bench.deployed_at = 1_764_500_000_000;
+            let searched = |script: Script| match properties == json!({}) {
+                true => script.json(LIST, 200, listed(&[("nightly", "jobs")])),
+                false => script,
+            };
+            let mut script = searched(Script::new()).json(GET, 200, json!({ "CreationDate": created }));
+            if !is_newer {
+                script = searched(script).json(IN_GROUP, 200, json!({}));
+            }
+            let expected = if is_newer { Err(true) } else { Ok(Progress::DELETED) };
+            let answer = bench.delete(&script).await.map_err(|error| error.reason == Code::CreatedAgain);
+            assert_eq!(answer, expected, "{id} {properties}");
+            script.assert_done();
+        }
+    }
+}
+
 // Cloud Control searches the name in the default group and reports a success without deleting anything.
 #[tokio::test]
 async fn the_provider_also_deletes_a_schedule_of_cloud_control() {
