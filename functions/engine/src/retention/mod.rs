@@ -2,6 +2,7 @@
 //! [`needs`] says what has to stay with such a resource.
 
 pub mod causes;
+pub mod key_names;
 pub mod key_use;
 pub mod needs;
 pub mod outside_data;

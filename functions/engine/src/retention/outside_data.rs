@@ -5,18 +5,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::cdkd::history::{BUCKET, DataWithKeys, History};
+use ebb_model::cdkd::history::{AliasTarget, BUCKET, DataWithKeys, History};
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::state::bare_row;
 use ebb_model::id::nesting;
-use ebb_model::{Row, Run, StackKey, StateDoc, text};
+use ebb_model::{ResourceId, Row, Run, StackKey, StateDoc, text};
 use serde::{Deserialize, Serialize};
 
-use crate::leftovers::{Kind, LeftoversOfRun, List};
+use crate::Node;
+use crate::leftovers::{Kind, List};
 use crate::marks::holder::Holder;
-use crate::marks::key_of;
-use crate::retention::needs::own_keys;
-use crate::{Graph, Node};
+use crate::retention::key_names::KeyNames;
 
 /// Stands for the stack of data whose owner Ebb has not found. No real stack can have this name.
 const UNKNOWN_STACK: &str = "(unknown stack)";
@@ -55,6 +54,13 @@ impl OutsideData {
         OutsideData::new(&run.key().sibling(UNKNOWN_STACK), row, keys)
     }
 
+    /// Describes the data for which `holder` is an entry of a mark. Returns `None` if the entry names no resource.
+    pub fn from_holder(run: &Run, holder: &Holder, keys: BTreeSet<String>) -> Option<OutsideData> {
+        let id = ResourceId::parse(&holder.id)?;
+        let row = bare_row(id.logical_id, &holder.resource_type, &holder.physical_id);
+        OutsideData::new(&holder.stack().unwrap_or_else(|| run.key()).sibling(id.stack), &row, keys)
+    }
+
     /// Returns the entry that the marks of its keys get for this data.
     pub(crate) fn holder(&self, run: &Run) -> Holder {
         let row = bare_row(&self.logical_id, self.resource_type.as_deref().unwrap_or(BUCKET), &self.name);
@@ -65,34 +71,6 @@ impl OutsideData {
             holder.why = text::display(&format!("may have encrypted {what} {}", self.name));
         }
         holder
-    }
-}
-
-/// Maps each name by which other stacks can know a key of the run to the names that the run's graph has for that key.
-pub struct KeyNames(BTreeMap<String, BTreeSet<String>>);
-
-impl KeyNames {
-    /// Collects the IDs and aliases of the graph's keys. `listed` has the entries of a run for leftovers, which remember the
-    /// aliases that the teardown has deleted.
-    pub fn new(graph: &Graph, listed: Option<&LeftoversOfRun>) -> KeyNames {
-        let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-        for (key, name) in own_keys(graph) {
-            names.entry(name.to_owned()).or_default().insert(name.to_owned());
-            let Some(entry) = listed.and_then(|listed| listed.entries.get(&key.id)) else { continue };
-            for alias in &entry.facts.aliases {
-                names.entry(alias.clone()).or_default().extend(key_of(&key.row).map(str::to_owned));
-            }
-        }
-        KeyNames(names)
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    /// Returns the run's keys among those that another stack has `named`.
-    fn own_among(&self, named: &BTreeSet<String>) -> BTreeSet<String> {
-        named.iter().filter_map(|name| self.0.get(name)).flatten().cloned().collect()
     }
 }
 
@@ -112,6 +90,10 @@ pub struct EarlierUses {
     pub data: Vec<OutsideData>,
     /// The stack has written with these keys into buckets that it has never had itself.
     pub written_keys: WrittenKeys,
+    /// The keys that the stack's aliases have meant, which can be those of another stack.
+    pub alias_targets: Vec<AliasTarget>,
+    /// Today's data that names an alias. Its old contents also need the keys that this alias has meant before.
+    alias_users: Vec<OutsideData>,
 }
 
 impl EarlierUses {
@@ -121,6 +103,7 @@ impl EarlierUses {
         let mut written_keys = history.written_keys();
         // A bucket that the stack itself has had is either among its data, or cdkd has deleted it.
         written_keys.retain(|bucket, _| !history.has_had_bucket(bucket));
+        let alias_targets = history.alias_targets();
         let mut found = history.data_with_earlier_keys(states);
         match today {
             StackToday::Deployed => found.extend(history.dropped_data()),
@@ -128,21 +111,18 @@ impl EarlierUses {
             StackToday::TornDown => {}
             StackToday::Unreadable => found.extend(history.unrecorded_data()),
         }
-        let mut data = Vec::new();
-        for DataWithKeys { stack, row, keys } in found {
-            if !keys.is_empty() {
-                data.extend(OutsideData::new(&key.sibling(&stack), &row, keys));
-            }
-        }
-        EarlierUses { data, written_keys }
+        let alias_users = with_keys(key, History::data_with_aliases(states));
+        EarlierUses { data: with_keys(key, found), written_keys, alias_targets, alias_users }
     }
 
     /// Adds what `other` says about the `keys` of the run.
     pub fn add(&mut self, other: &EarlierUses, run: &Run, keys: &KeyNames) {
-        for data in &other.data {
+        let in_history = other.data.iter().map(|data| (data, keys.own_among(&data.keys)));
+        // The rule for neighbours already covers the key that an alias means today.
+        let by_alias = other.alias_users.iter().map(|data| (data, keys.earlier_behind(&data.keys)));
+        for (data, keys) in in_history.chain(by_alias) {
             // The parent of a nested stack that is torn down alone has had the run's own data, too.
             let is_own = !run.is_of_leftovers() && data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
-            let keys = keys.own_among(&data.keys);
             if !keys.is_empty() && !is_own {
                 self.data.push(OutsideData { keys, ..data.clone() });
             }
@@ -154,6 +134,17 @@ impl EarlierUses {
             }
         }
     }
+}
+
+/// Describes those of the data `found` in the stack `key`, or in its nested stacks, that name a key.
+fn with_keys(key: &StackKey, found: Vec<DataWithKeys>) -> Vec<OutsideData> {
+    let mut data = Vec::new();
+    for DataWithKeys { stack, row, keys } in found {
+        if !keys.is_empty() {
+            data.extend(OutsideData::new(&key.sibling(&stack), &row, keys));
+        }
+    }
+    data
 }
 
 /// Finds out which stacks have the buckets, so that the reason for a key can name them.

@@ -9,7 +9,7 @@ use ebb_engine::retention::causes::disposition::Reasons;
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::outside_data::{OutsideData, WrittenKeys, bucket_name};
 use ebb_engine::{Graph, Node, RunRecord, migrate};
-use ebb_model::cdkd::history::{EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
+use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
 use ebb_model::cdkd::identity::identities;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
@@ -40,6 +40,7 @@ pub(super) struct Found {
     log_rows: Vec<Unrecorded>,
     pub(super) earlier_keys: EarlierKeys,
     pub(super) written_keys: WrittenKeys,
+    pub(super) alias_targets: Vec<AliasTarget>,
     /// The names of the buckets that have left the stack's states.
     pub(super) dropped_buckets: BTreeSet<String>,
     /// The data that has moved to other stacks, except buckets, which are among `written_keys`.
@@ -78,6 +79,7 @@ pub(super) async fn find(
     }
     let earlier_keys = history.earlier_keys();
     let mut written_keys = history.written_keys();
+    let alias_targets = history.alias_targets();
     let mut candidates = history.candidates();
     let dropped_buckets = candidates.iter().filter_map(|seen| bucket_name(&seen.row)).map(str::to_owned).collect();
     candidates.retain(|seen| nesting::is_within(&seen.stack, &at.run.stack) && !surveyed.unreadable.contains(&seen.stack));
@@ -128,6 +130,7 @@ pub(super) async fn find(
         log_rows,
         earlier_keys,
         written_keys,
+        alias_targets,
         dropped_buckets,
         moved_data,
         tried_creates,

@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::Graph;
-use ebb_engine::retention::outside_data::{EarlierUses, KeyNames};
+use ebb_engine::retention::key_names::KeyNames;
+use ebb_engine::retention::outside_data::EarlierUses;
 use ebb_engine::sweep::previews::OtherPreviews;
 use ebb_model::{Result, Run, StackKey, root_of};
 use ebb_store::IndexedState;
@@ -16,12 +17,12 @@ use ebb_store::cdkd::stack_history::{OtherHistories, OtherStack};
 use crate::neighbours::Neighbourhood;
 
 /// Reads the old versions of other stacks' states. Returns what they say about the run's keys, and why Ebb has not read all of
-/// them. `states` are those of all neighbours, each with its prefix. The survey of leftovers does not pass them on, because a
-/// sweep makes thousands of these.
+/// them. It adds their aliases to `keys`. `states` are those of all neighbours, each with its prefix. The survey of leftovers does
+/// not pass them on, because a sweep makes thousands of these.
 pub(super) async fn read(
     at: Neighbourhood<'_>,
     graph: &Graph,
-    keys: &KeyNames,
+    keys: &mut KeyNames,
     states: &[(String, IndexedState)],
 ) -> Result<(EarlierUses, Option<String>)> {
     let mut found = EarlierUses::default();
@@ -36,6 +37,9 @@ pub(super) async fn read(
         states
     };
     let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at.run, graph, states)).await?;
+    for uses in &histories.uses {
+        keys.add_foreign_aliases(&uses.alias_targets);
+    }
     for uses in &histories.uses {
         found.add(uses, at.run, keys);
     }

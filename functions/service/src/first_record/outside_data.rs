@@ -2,8 +2,9 @@
 //! example.
 
 use ebb_engine::retention::causes::doubts;
+use ebb_engine::retention::key_names::KeyNames;
 use ebb_engine::retention::needs::outside_key_holders;
-use ebb_engine::retention::outside_data::{BucketSearch, KeyNames, OutsideData, WrittenKeys, bucket_name};
+use ebb_engine::retention::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Result, RunResult, StackKey};
@@ -22,8 +23,9 @@ pub(super) async fn note(
     surveyed: &Findings,
     found: &mut Found,
 ) -> Result<()> {
-    let keys = KeyNames::new(graph, surveyed.choice.as_ref().map(|choice| &choice.listed));
-    let (others, gap) = other_histories::read(at, graph, &keys, &surveyed.neighbours.states).await?;
+    let mut keys = KeyNames::new(graph, &found.alias_targets, surveyed.choice.as_ref().map(|choice| &choice.listed));
+    let (others, gap) = other_histories::read(at, graph, &mut keys, &surveyed.neighbours.states).await?;
+    let marked = marked_for_aliases(at, graph, &keys, found).await?;
     if let Some(gap) = &gap {
         found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
     }
@@ -37,10 +39,37 @@ pub(super) async fn note(
     for (bucket, keys) in others.written_keys {
         written.entry(bucket).or_default().extend(keys);
     }
-    record.traces.outside_data =
-        [buckets(at, &written, graph, &surveyed.for_candidates.inside, found).await?, others.data, found.moved_data.clone()]
-            .concat();
+    record.traces.outside_data = [
+        buckets(at, &written, graph, &surveyed.for_candidates.inside, found).await?,
+        others.data,
+        found.moved_data.clone(),
+        marked,
+    ]
+    .concat();
     Ok(())
+}
+
+/// Returns the data of deleted stacks that needs the earlier keys of an alias. Its teardown has marked the alias, but only the key
+/// that the alias meant by then. If Ebb cannot read that mark, it adds the run's keys to what is `found` doubtful.
+async fn marked_for_aliases(
+    at: Neighbourhood<'_>,
+    graph: &Graph,
+    keys: &KeyNames,
+    found: &mut Found,
+) -> Result<Vec<OutsideData>> {
+    let mut data = Vec::new();
+    for (alias, earlier) in keys.earlier() {
+        for holder in marks::holders(at.bucket, &needed_key(alias)).await? {
+            if holder.is_unread() {
+                found
+                    .doubtful
+                    .extend(doubts::keys_without_history(graph.nodes(), &format!("Ebb cannot read the mark of {alias}")));
+            } else if holder.follows_alias() && holder.region == at.run.region {
+                data.extend(OutsideData::from_holder(at.run, &holder, earlier.clone()));
+            }
+        }
+    }
+    Ok(data)
 }
 
 /// Clears the record's `outside_data` in a run for leftovers if the marks have all of it, because only through a mark can it ask
@@ -52,7 +81,7 @@ pub(super) async fn leave_to_marks(bucket: &dyn Bucket, record: &mut RunRecord, 
     }
     for (key, holders) in outside_key_holders(record) {
         let marked = marks::holders(bucket, &needed_key(&key)).await?;
-        if !holders.iter().all(|holder| marked.iter().any(|other| holder.is_for_same_data(other))) {
+        if !holders.iter().all(|holder| marked.iter().any(|stored| stored.is_for_same_data(holder))) {
             return Ok(());
         }
     }

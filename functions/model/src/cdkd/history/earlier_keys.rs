@@ -17,6 +17,15 @@ use crate::cdkd::kms::alias_and_key;
 #[derive(Default)]
 pub(super) struct Aliases(BTreeMap<String, BTreeSet<String>>);
 
+/// Says that an alias means a key, or has meant it.
+pub struct AliasTarget {
+    pub alias: String,
+    /// The ID of the key.
+    pub key: String,
+    /// Whether a state of today still says so.
+    pub is_present: bool,
+}
+
 impl Aliases {
     /// Notes the key that the row's alias points to. It ignores a row that is no KMS alias.
     pub(super) fn add(&mut self, row: &Row) {
@@ -32,6 +41,18 @@ impl Aliases {
         for name in named.into_iter().filter(|name| name.starts_with("alias/") && !own.contains(name.as_str())) {
             self.0.entry(name.clone()).or_default().insert(name);
         }
+    }
+
+    /// Returns each alias with each key that it has meant, and says whether it still does so `today`.
+    pub(super) fn targets(&self, today: &Aliases) -> Vec<AliasTarget> {
+        let mut targets = Vec::new();
+        for (alias, keys) in &self.0 {
+            for key in keys.iter().filter(|key| *key != alias) {
+                let is_present = today.0.get(alias).is_some_and(|keys| keys.contains(key));
+                targets.push(AliasTarget { alias: alias.clone(), key: key.clone(), is_present });
+            }
+        }
+        targets
     }
 
     /// The `names` with the keys in place of each known alias.

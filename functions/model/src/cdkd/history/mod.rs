@@ -26,7 +26,7 @@ mod written_keys;
 use std::collections::{BTreeMap, BTreeSet};
 
 use earlier_keys::Aliases;
-pub use earlier_keys::EarlierKeys;
+pub use earlier_keys::{AliasTarget, EarlierKeys};
 use ebb_catalog::parts::is_store;
 use from_events::{Ending, Maker};
 pub use from_records::{OldVersion, records_in_journal, records_in_version};
@@ -242,6 +242,11 @@ impl History {
         self.named_keys.by_bucket(&self.aliases)
     }
 
+    /// Returns every key that an alias of the stack means or has meant.
+    pub fn alias_targets(&self) -> Vec<AliasTarget> {
+        self.aliases.targets(&self.recorded_aliases)
+    }
+
     /// Says whether today's states or the history name an S3 bucket with this name.
     pub fn has_had_bucket(&self, name: &str) -> bool {
         let name = Name::new(BUCKET, name);
@@ -259,6 +264,21 @@ impl History {
                     keys: earlier.keys_for(&row).map(str::to_owned).collect(),
                     row,
                 });
+            }
+        }
+        data
+    }
+
+    /// Returns the data of today's `states` that names a key by an alias, each with those aliases.
+    pub fn data_with_aliases(states: &BTreeMap<&str, &StateDoc>) -> Vec<DataWithKeys> {
+        let mut data = Vec::new();
+        for (stack, state) in states {
+            for row in state.rows() {
+                let mut keys = from_records::keys_of(&row);
+                keys.retain(|name| name.starts_with("alias/"));
+                if !keys.is_empty() {
+                    data.push(DataWithKeys { stack: (*stack).to_owned(), row, keys });
+                }
             }
         }
         data

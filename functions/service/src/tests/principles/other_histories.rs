@@ -291,3 +291,53 @@ async fn a_branch_skips_only_the_histories_of_stacks_whose_tag_names_another_pre
         assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{other}");
     }
 }
+
+fn alias_for(key: &str, needs: &[&str]) -> Value {
+    row("AWS::KMS::Alias", "alias/shared", json!({"TargetKeyId": key}), needs)
+}
+
+/// Deploys `Api` with a retained bucket that names a key. Then, by `fate`, `Api` gives the bucket another key, keeps it as it is,
+/// or is torn down.
+async fn store(fixture: &Fixture, named: &str, fate: &str) {
+    let retained = |key: &str| json!({"Data": with(bucket(key), "deletionPolicy", json!("Retain"))});
+    redeploy(fixture, "Api", retained(named), retained(if fate == "new key" { "alias/own" } else { named })).await;
+    if fate == "torn down" {
+        tear_down(fixture, run_of("Api"), &[]).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stays_for_the_data_that_has_named_an_earlier_alias_of_it() {
+    let removed = json!({"Key": key()});
+    let repointed = json!({"Key": key(), "Alias": alias_for(NEW_KEY, &[])});
+    for (now, fate) in [(&removed, "new key"), (&removed, "same key"), (&removed, "torn down"), (&repointed, "new key")] {
+        for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
+            let fixture = with_stack(json!({}));
+            redeploy(&fixture, "S", json!({"Key": key(), "Alias": alias_for(KEY, &["Key"])}), now.clone()).await;
+            store(&fixture, named, fate).await;
+            assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{now} {fate} {named}");
+            if !left.is_empty() {
+                assert_eq!(left_by_tidy(&fixture).await, left, "{now} {fate}");
+                let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+                assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await), NOTHING, "{now} {fate}");
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn so_it_does_if_a_third_stack_has_had_the_alias() {
+    for is_torn_down in [false, true] {
+        for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
+            let fixture = with_stack(json!({"Key": key()}));
+            deploy(&fixture, "Names", json!({"Alias": alias_for(KEY, &[])}));
+            store(&fixture, named, "new key").await;
+            if is_torn_down {
+                tear_down(&fixture, run_of("Names"), &[]).await;
+            } else {
+                deploy(&fixture, "Names", json!({}));
+            }
+            assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{is_torn_down} {named}");
+        }
+    }
+}
