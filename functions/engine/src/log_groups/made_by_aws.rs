@@ -63,7 +63,7 @@ pub enum WhyLogsStay {
 /// What a run does with a log group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LogFate {
-    /// Nothing: its resource is not deleted, or the group is itself a resource of the run.
+    /// Nothing: its resource is not deleted, or the run deletes the group anyway, as a resource or together with one.
     None,
     /// Another state records it, so no list needs it.
     OtherStack,

@@ -177,8 +177,8 @@ impl<'a> Outside<'a> {
         self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()
     }
 
-    /// The resources of another state in `region` that the survivors need, each with those survivors for its mark. The `id` of a
-    /// [`Holder`] is that of its resource in the run.
+    /// Returns those of `others`, the resources of another state in `region`, that the survivors need. Each comes with the entries
+    /// for its mark, whose `id` is that of the survivor. Keys and aliases are left out, because they have marks of their own.
     pub fn needed_in<'n>(&self, others: &'n [Node], region: &str) -> Vec<(&'n Node, Vec<Holder>)> {
         let run = &self.record.run;
         let mut needable = Needable::from_nodes(others, region);

@@ -29,8 +29,8 @@ pub(super) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(!matches!(state, Some(KeyState::PendingDeletion | KeyState::PendingReplicaDeletion)))
 }
 
-/// Fails as in use while a role or a user has a grant for the key.
-/// Ebb retries that for as long as the grants of the stack's own roles last.
+/// Fails as in use while a user, or a role that is not service-linked, has a grant for the key. Ebb retries that for
+/// [`GRANTS_END`], because the grants of the stack's own roles can outlive them.
 async fn refuse_grants(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let by = blockers::names(&grantees(r, cx).await?);
     if by.is_empty() {

@@ -117,8 +117,8 @@ impl Ebb {
         flag("--account", is_needed.then_some(&self.home))
     }
 
-    /// Says whether a command for the request's stack needs `--stack-region`. In the terminal, a stack without a namesake does
-    /// not.
+    /// Says whether a command for the request's stack needs `--stack-region` to name `region`, the stack's. It does not if that is
+    /// empty, or if the terminal knows that no other region has such a stack and the request lacks `trustRegion`.
     pub(crate) fn needs_region(&self, region: &str, request: &Request) -> bool {
         let stack = StackRef { stack: request.stack.clone(), region: region.to_owned() };
         let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));

@@ -69,7 +69,8 @@ struct Stacks<'a> {
 }
 
 impl Stacks<'_> {
-    /// Returns the numbers of the trees that use the tree `used` directly. One from which it reads does not count for a tie.
+    /// Returns the numbers of the trees that import from the tree `used`, or name one of its resources. A tree that only names one
+    /// does not count if `used` imports from that tree, directly or through others.
     async fn users_of(&self, used: usize) -> Result<BTreeSet<usize>> {
         let mut users: BTreeSet<usize> = self.reads.iter().filter(|(_, producer)| *producer == used).map(|(n, _)| *n).collect();
         let ties = match retry_transient(self.at.clock, || self.ties(&self.trees[used])).await {

@@ -41,8 +41,9 @@ pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut Neighbou
     }
 }
 
-/// Ends a begun create if the stack is deployed again with that logical ID. A person who looked for it could find the new resource.
-pub(super) async fn note_begun(bucket: &dyn Bucket, run: &Run, choice: &mut ChosenLeftovers, states: &AllStates) {
+/// Takes a create that a cancelled deployment had begun off the list of leftovers, if the stack is deployed again with that logical
+/// ID and the entry needs nothing. Otherwise a person who looked for the leftover could find the new resource, and delete that.
+pub(super) async fn unlist_repeated_creates(bucket: &dyn Bucket, run: &Run, choice: &mut ChosenLeftovers, states: &AllStates) {
     let begun = choice.listed.entries.iter().filter(|(_, entry)| entry.is_begun_create() && entry.facts.needs.is_empty());
     for (id, entry) in begun {
         let (stack, logical_id) = entry.origin();

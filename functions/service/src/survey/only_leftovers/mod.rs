@@ -191,7 +191,7 @@ async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives
     let graph = graph(&choice.listed, &lives, at.run)?;
     let mut found = at.judge(states, graph.nodes(), &Default::default(), &Inside::new()).await?;
     endings::note(at.run, &mut choice, &mut found, states);
-    Box::pin(endings::note_begun(at.bucket, at.run, &mut choice, states)).await;
+    Box::pin(endings::unlist_repeated_creates(at.bucket, at.run, &mut choice, states)).await;
     Ok(Survey {
         found,
         overridden: std::mem::take(&mut choice.overridden),

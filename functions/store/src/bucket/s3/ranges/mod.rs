@@ -20,7 +20,7 @@ pub(super) trait Pages: Sync {
         prefix: &str,
         after: Option<&str>,
         next: Option<&str>,
-        limit: usize,
+        page_size: usize,
     ) -> impl Future<Output = Result<Listing, BucketError>> + Send;
 
     /// All folders directly under the prefix, each with that prefix and its slash.
@@ -29,13 +29,13 @@ pub(super) trait Pages: Sync {
 }
 
 /// All objects under the prefix, sorted by their keys.
-pub(super) async fn list(pages: &impl Pages, prefix: &str, limit: usize) -> Result<Vec<ListedObject>, BucketError> {
-    let mut first = pages.page(prefix, None, None, limit).await?;
+pub(super) async fn list(pages: &impl Pages, prefix: &str, page_size: usize) -> Result<Vec<ListedObject>, BucketError> {
+    let mut first = pages.page(prefix, None, None, page_size).await?;
     let Some(next) = first.next.take() else { return Ok(first.into_objects().collect()) };
     let borders = borders(pages, prefix, &first.keys).await;
-    let mut ranges = vec![Range { after: None, next: Some(next), last: borders.first() }.list(pages, prefix, limit)];
+    let mut ranges = vec![Range { after: None, next: Some(next), last: borders.first() }.list(pages, prefix, page_size)];
     for (n, border) in borders.iter().enumerate() {
-        ranges.push(Range { after: Some(border), next: None, last: borders.get(n + 1) }.list(pages, prefix, limit));
+        ranges.push(Range { after: Some(border), next: None, last: borders.get(n + 1) }.list(pages, prefix, page_size));
     }
     let rest: Vec<Vec<ListedObject>> = stream::iter(ranges).buffered(AT_ONCE).try_collect().await?;
     Ok(first.into_objects().chain(rest.into_iter().flatten()).collect())
@@ -67,10 +67,10 @@ struct Range<'a> {
 
 impl Range<'_> {
     /// Lists the objects of this range, page after page.
-    async fn list(mut self, pages: &impl Pages, prefix: &str, limit: usize) -> Result<Vec<ListedObject>, BucketError> {
+    async fn list(mut self, pages: &impl Pages, prefix: &str, page_size: usize) -> Result<Vec<ListedObject>, BucketError> {
         let mut objects = Vec::new();
         loop {
-            let mut page = pages.page(prefix, self.after, self.next.as_deref(), limit).await?;
+            let mut page = pages.page(prefix, self.after, self.next.as_deref(), page_size).await?;
             self.next = page.next.take();
             for object in page.into_objects() {
                 if self.last.is_some_and(|last| object.key > *last) {
