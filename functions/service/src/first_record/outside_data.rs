@@ -3,7 +3,7 @@
 
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::key_names::KeyNames;
-use ebb_engine::retention::needs::outside_key_holders;
+use ebb_engine::retention::needs::{outside_key_holders, own_keys};
 use ebb_engine::retention::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
@@ -26,6 +26,7 @@ pub(super) async fn note(
     let mut keys = KeyNames::new(graph, &found.alias_targets, surveyed.choice.as_ref().map(|choice| &choice.listed));
     let (others, gap) = other_histories::read(at, graph, &mut keys, &surveyed.neighbours.states).await?;
     let marked = marked_for_aliases(at, graph, &keys, found).await?;
+    remember_earlier_aliases(record, graph, &keys);
     if let Some(gap) = &gap {
         found.doubtful.extend(doubts::keys_without_history(graph.nodes(), gap));
     }
@@ -47,6 +48,18 @@ pub(super) async fn note(
     ]
     .concat();
     Ok(())
+}
+
+/// Notes the earlier aliases of the run's keys for the list of leftovers. A run for leftovers does not read the stack's own
+/// history, and would not know them.
+fn remember_earlier_aliases(record: &mut RunRecord, graph: &Graph, keys: &KeyNames) {
+    for (alias, earlier) in keys.earlier() {
+        for (key, name) in own_keys(graph) {
+            if earlier.contains(name) {
+                record.traces.facts.entry(key.id.clone()).or_default().aliases.insert(alias.clone());
+            }
+        }
+    }
 }
 
 /// Returns the data of deleted stacks that needs the earlier keys of an alias. Its teardown has marked the alias, but only the key

@@ -52,7 +52,7 @@ pub(crate) struct NeighbourFindings {
     names_of_others: ShortNames,
     /// Empty in a dry run.
     pub(crate) data_keys: DataKeys,
-    /// The states of the neighbours, each with its prefix. Empty if the run has no key.
+    /// The states of the neighbours, each with its prefix. Empty in a run for leftovers.
     pub(crate) states: Vec<(String, IndexedState)>,
 }
 
@@ -173,8 +173,7 @@ impl Neighbourhood<'_> {
         for neighbour in seen {
             data_keys.add(nodes, neighbour.data);
         }
-        let has_key = !run.is_of_leftovers() && nodes.iter().any(|node| ebb_catalog::is_kms_key(&node.row.resource_type));
-        let states = if has_key { all.states.clone() } else { Vec::new() };
+        let states = if run.is_of_leftovers() { Vec::new() } else { all.states.clone() };
         Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys, states })
     }
 

@@ -296,6 +296,12 @@ fn alias_for(key: &str, needs: &[&str]) -> Value {
     row("AWS::KMS::Alias", "alias/shared", json!({"TargetKeyId": key}), needs)
 }
 
+/// An alias that has left the state is listed as an orphan, which says nothing about its key.
+fn keys_among(mut left: Vec<String>) -> Vec<String> {
+    left.retain(|id| id != "Alias");
+    left
+}
+
 /// Deploys `Api` with a retained bucket that names a key. Then, by `fate`, `Api` gives the bucket another key, keeps it as it is,
 /// or is torn down.
 async fn store(fixture: &Fixture, named: &str, fate: &str) {
@@ -317,9 +323,9 @@ async fn a_key_stays_for_the_data_that_has_named_an_earlier_alias_of_it() {
             store(&fixture, named, fate).await;
             assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{now} {fate} {named}");
             if !left.is_empty() {
-                assert_eq!(left_by_tidy(&fixture).await, left, "{now} {fate}");
+                assert_eq!(keys_among(left_by_tidy(&fixture).await), left, "{now} {fate}");
                 let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
-                assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await), NOTHING, "{now} {fate}");
+                assert_eq!(keys_among(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await)), NOTHING, "{now} {fate}");
             }
         }
     }
@@ -339,5 +345,16 @@ async fn so_it_does_if_a_third_stack_has_had_the_alias() {
             }
             assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{is_torn_down} {named}");
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_run_for_leftovers_knows_the_earlier_alias_if_the_teardown_could_not_read_its_user() {
+    for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
+        let fixture = with_stack(json!({}));
+        redeploy(&fixture, "S", json!({"Key": key(), "Alias": alias_for(KEY, &["Key"])}), json!({"Key": key()})).await;
+        store(&fixture, named, "new key").await;
+        assert_eq!(tear_down_without_history(&fixture).await, ["Key"]);
+        assert_eq!(keys_among(left_by_tidy(&fixture).await), left, "{named}");
     }
 }
