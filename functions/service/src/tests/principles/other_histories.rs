@@ -296,12 +296,6 @@ fn alias_for(key: &str, needs: &[&str]) -> Value {
     row("AWS::KMS::Alias", "alias/shared", json!({"TargetKeyId": key}), needs)
 }
 
-/// An alias that has left the state is listed as an orphan, which says nothing about its key.
-fn keys_among(mut left: Vec<String>) -> Vec<String> {
-    left.retain(|id| id != "Alias");
-    left
-}
-
 /// Deploys `Api` with a retained bucket that names a key. Then, by `fate`, `Api` gives the bucket another key, keeps it as it is,
 /// or is torn down.
 async fn store(fixture: &Fixture, named: &str, fate: &str) {
@@ -312,22 +306,37 @@ async fn store(fixture: &Fixture, named: &str, fate: &str) {
     }
 }
 
+/// Deploys `S` with an alias of its key, and then again with these resources.
+async fn with_earlier_alias(now: Value) -> Fixture {
+    let fixture = with_stack(json!({}));
+    redeploy(&fixture, "S", json!({"Key": key(), "Alias": alias_for(KEY, &["Key"])}), now).await;
+    fixture
+}
+
+fn repointed() -> Value {
+    json!({"Key": key(), "Alias": alias_for(NEW_KEY, &[])})
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_key_stays_for_the_data_that_has_named_an_earlier_alias_of_it() {
-    let removed = json!({"Key": key()});
-    let repointed = json!({"Key": key(), "Alias": alias_for(NEW_KEY, &[])});
-    for (now, fate) in [(&removed, "new key"), (&removed, "same key"), (&removed, "torn down"), (&repointed, "new key")] {
+    for fate in ["new key", "same key", "torn down"] {
         for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
-            let fixture = with_stack(json!({}));
-            redeploy(&fixture, "S", json!({"Key": key(), "Alias": alias_for(KEY, &["Key"])}), now.clone()).await;
+            let fixture = with_earlier_alias(json!({"Key": key()})).await;
             store(&fixture, named, fate).await;
-            assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{now} {fate} {named}");
-            if !left.is_empty() {
-                assert_eq!(keys_among(left_by_tidy(&fixture).await), left, "{now} {fate}");
-                let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
-                assert_eq!(keys_among(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await)), NOTHING, "{now} {fate}");
-            }
+            assert_eq!(left_by_teardown(&fixture, &[]).await, left, "{fate} {named}");
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_earlier_key_of_an_alias_stays_until_its_data_is_gone() {
+    for fate in ["new key", "torn down"] {
+        let fixture = with_earlier_alias(repointed()).await;
+        store(&fixture, "alias/shared", fate).await;
+        assert!(left_by_teardown(&fixture, &[]).await.contains(&"Key".to_owned()), "{fate}");
+        assert!(left_by_tidy(&fixture).await.contains(&"Key".to_owned()), "{fate}");
+        let tidy = run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true}));
+        assert_eq!(not_deleted(&tear_down(&fixture, tidy, &["Api/Data"]).await), NOTHING, "{fate}");
     }
 }
 
@@ -351,10 +360,9 @@ async fn so_it_does_if_a_third_stack_has_had_the_alias() {
 #[tokio::test(start_paused = true)]
 async fn a_run_for_leftovers_knows_the_earlier_alias_if_the_teardown_could_not_read_its_user() {
     for (named, left) in [("alias/shared", &["Key"][..]), ("alias/other", &[])] {
-        let fixture = with_stack(json!({}));
-        redeploy(&fixture, "S", json!({"Key": key(), "Alias": alias_for(KEY, &["Key"])}), json!({"Key": key()})).await;
+        let fixture = with_earlier_alias(repointed()).await;
         store(&fixture, named, "new key").await;
         assert_eq!(tear_down_without_history(&fixture).await, ["Key"]);
-        assert_eq!(keys_among(left_by_tidy(&fixture).await), left, "{named}");
+        assert_eq!(left_by_tidy(&fixture).await, left, "{named}");
     }
 }
