@@ -212,7 +212,7 @@ impl<'a> Ways<'a> {
         self.ebb.app_account.is_none().then(|| Hint::new(Purpose::Allow, Action::Allow(stacks.to_owned())))
     }
 
-    /// Returns the hint for `cdkd state orphan`, or `None` if the output lacks the states, the account or the region.
+    /// Returns the hint that leaves the stack to CloudFormation, or `None` if the output lacks the states, the account or the region.
     fn orphan(&self) -> Option<Hint> {
         let output = self.cause.output?;
         let states = output.states_to_orphan.as_deref()?.clone();
