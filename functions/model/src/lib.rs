@@ -9,6 +9,7 @@
 //! | `request` | what a request may say, and the run that it becomes |
 //! | `cdkd` | cdkd's files: states, journals, events, and the history that they show |
 //! | `log_groups` | which resource writes to which log group |
+//! | `pull_request` | what GitHub says about a pull request |
 //! | `aws` | the traits for accounts, buckets and executions |
 //! | `provider` | the trait that checks and deletes a resource, with its answers and blockers |
 
@@ -19,6 +20,7 @@ pub mod id;
 pub mod json;
 pub mod log_groups;
 pub mod provider;
+pub mod pull_request;
 pub mod request;
 pub mod text;
 pub mod time;
