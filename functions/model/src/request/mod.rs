@@ -8,6 +8,7 @@ mod force_unlock;
 pub mod input;
 pub mod json;
 pub mod label;
+mod made_within;
 mod names;
 mod only_leftovers;
 pub(crate) mod option_names;
@@ -26,6 +27,7 @@ pub use execution_name::{
 };
 pub use force_unlock::ForceUnlockRequest;
 use input::{Input, InputKind, invalid, require};
+pub use made_within::MadeWithin;
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
 pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
 pub use options::{MAX_LOCK_WAIT, Options};

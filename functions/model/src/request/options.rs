@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{OnlyLeftovers, ResourceTimeout};
+use super::{MadeWithin, OnlyLeftovers, ResourceTimeout};
 use crate::request::input::require;
 use crate::{RequestOption, Result};
 
@@ -56,6 +56,10 @@ pub struct Options {
     /// `["45m", "AWS::RDS::DBCluster=3h"]`. Only a value for its type shortens the time of a slow type.
     #[serde(skip_serializing_if = "ResourceTimeout::is_empty")]
     pub resource_timeout: ResourceTimeout,
+    /// Delete only the leftovers that a deployment has made within these dates. Only Ebb's own command sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "testing", schemars(skip))]
+    pub made_within: Option<MadeWithin>,
 }
 
 impl Options {
@@ -65,6 +69,7 @@ impl Options {
         require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
         let rule = "leaves the stack's events as they are, so take `purgeEvents` out of the input";
         require(!self.is_of_leftovers() || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
+        require(self.is_of_leftovers() || self.made_within.is_none(), MadeWithin::FIELD, "works only with `onlyLeftovers`")?;
         self.resource_timeout.check()?;
         require(
             self.lock_wait <= MAX_LOCK_WAIT,
