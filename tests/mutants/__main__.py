@@ -27,7 +27,7 @@ from features import add_package  # noqa: E402
 ROOT = HERE.parents[1]
 # Each crate comes after those on which it depends.
 PACKAGES = ["ebb-model", "ebb-engine", "ebb-api", "ebb-testing", "ebb-render", "ebb-store", "ebb-runtime", "ebb-service", "ebb-providers",
-            "ebb-worker", "ebb-cli", "ebb-tests"]
+            "ebb-worker", "ebb-github", "ebb-cli", "ebb-tests"]
 FIELDS = {"name", "rule", "file", "old", "new", "test", "run", "explained"}
 
 
