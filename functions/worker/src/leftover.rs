@@ -18,13 +18,14 @@ use ebb_store::leftovers;
 use ebb_store::leftovers::saved_rows;
 
 use crate::fence::ReadOnly;
+use crate::made_within;
 use crate::outcome::unavailable;
 
 struct Leftover {
     entry: Entry,
     row: Row,
     /// The leftover that it is a part of.
-    whole: Option<Row>,
+    whole: Option<Entry>,
     /// The life that has its row.
     lives: Lives,
 }
@@ -35,7 +36,7 @@ async fn find(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<Option<Lefto
     let list: List = leftovers::read(bucket, &key).await?;
     let Some(entry) = list.entries.iter().find(|entry| entry.name_in_run() == name) else { return Ok(None) };
     saved_rows::read(bucket, &key, [entry], &mut lives).await?;
-    let whole = whole_of(entry, &list, &lives, run).map(|whole| whole.row_in(&lives));
+    let whole = whole_of(entry, &list, &lives, run).cloned();
     Ok(Some(Leftover { entry: lives.checked(entry), row: entry.row_in(&lives), whole, lives }))
 }
 
@@ -123,15 +124,35 @@ impl Check<'_> {
         {
             return Some(namesake.into());
         }
-        let part = found.and_then(|found| Some((resource_of(&found.row)?, resource_of(found.whole.as_ref()?)?)));
-        match (self.standing(resource, left_at).await, part) {
+        let whole = found.as_ref().and_then(|found| resource_of(&found.whole.as_ref()?.row_in(&found.lives)));
+        let part = found.as_ref().and_then(|found| resource_of(&found.row));
+        let stop = match (self.standing(resource, left_at).await, part.as_ref().zip(whole.as_ref())) {
             // A part often has no ARN, and so no tags of its own.
             (
                 None | Some(Stop { preflight: Preflight::Refuses { reason: Code::MissingAddress, .. }, .. }),
                 Some((part, whole)),
-            ) => self.judge_part(&part, &whole, left_at).await.map(Stop::from),
+            ) => self.judge_part(part, whole, left_at).await.map(Stop::from),
             (standing, _) => standing,
+        };
+        if stop.is_some() {
+            return stop;
         }
+        self.judge_origin(resource, found.as_ref(), whole.as_ref()).await.map(Stop::from)
+    }
+
+    /// Stops the delete in a run with `madeWithin`, unless AWS agrees that the leftover was made within its dates. For a part,
+    /// the `whole` decides as long as it exists.
+    async fn judge_origin(self, resource: &Resource, found: Option<&Leftover>, whole: Option<&Resource>) -> Option<Preflight> {
+        let within = self.ctx.run.options.made_within?;
+        let Some(found) = found else { return Some(stays(WhyEntryStays::unproven_origin("its entry has left the list"))) };
+        for (resource, entry) in whole.zip(found.whole.as_ref()).into_iter().chain([(resource, &found.entry)]) {
+            match made_within::doubt(self.provider, resource, self.ctx, entry, within).await {
+                Ok(doubt) => return doubt.map(stays),
+                Err(error) if error.kind == ErrorKind::AlreadyGone => {}
+                Err(error) => return Some(unasked(error)),
+            }
+        }
+        Some(gone())
     }
 
     /// Stops the delete if the resource with the leftover's name is newer than its record, is gone, or cannot be read. Every

@@ -25,6 +25,7 @@ mod holders;
 mod inventory;
 mod key_use;
 mod leftover;
+mod made_within;
 mod other_copies;
 mod outcome;
 mod polling;

@@ -127,6 +127,7 @@ fn case(code: Code) -> Case {
         }),
         Code::UnknownDeletionPolicy => Lasting(|| stack(row(QUEUE, json!({"deletionPolicy": "Archive"})))),
         Code::Unproven => Doubtful(unproven),
+        Code::UnprovenOrigin => NeverLeft("only a run for leftovers has it, and no stack ends with such a run"),
         Code::WorkerCrashed => Passing(|| troubled(QUEUE, Trouble::Crashes)),
         Code::WorkerNotStarted => NeverLeft("Ebb tries again, until the resource has NotChecked or ResourceTimeout"),
         Code::WrongAccount => Lasting(fails!(WrongAccount)),

@@ -32,9 +32,14 @@ impl Guardrails {
         DENIABLE.iter().filter(is_forbidden).map(|name| (*name).to_owned()).collect()
     }
 
-    /// Refuses the options of a teardown or a sweep if they set one that `DenyOptions` lists.
+    /// Refuses the options of a teardown or a sweep if they set one that `DenyOptions` lists. `madeWithin` counts as
+    /// `confirmResources`, because it deletes orphans.
     pub fn check_denied_options(&self, options: &Options) -> Result<()> {
-        self.refuse_denied(options.given().map(|(name, _)| name))
+        self.refuse_denied(options.given().map(|(name, _)| name))?;
+        if options.made_within.is_some() {
+            self.check_ending_choice("deleting the orphans of a preview")?;
+        }
+        Ok(())
     }
 
     /// Refuses a teardown that has `confirmResources` if `DenyOptions` lists that field.
@@ -122,6 +127,18 @@ mod tests {
         for way_out in ["skipGuarded", "retainResources"] {
             assert_eq!(check(&DENIABLE.join(","), way_out), Ok(()));
         }
+    }
+
+    #[test]
+    fn made_within_needs_only_leftovers_and_counts_as_a_confirmation() {
+        let mut input = json!({"stack": "S", "confirm": "S", "madeWithin": {"from": 1, "until": 2}});
+        assert!(Request::parse(&input.to_string()).unwrap_err().message.contains("works only with `onlyLeftovers`"));
+        input["onlyLeftovers"] = true.into();
+        let request = Request::parse(&input.to_string()).unwrap();
+        assert_eq!(request.to_json(), input);
+        let check = |denied| guardrails(&[("EBB_DENY_OPTIONS", denied)]).unwrap().check_request(&request, "123456789012");
+        assert_eq!(check("purgeEvents"), Ok(()));
+        assert!(check("confirmResources").unwrap_err().message.contains("counts as `confirmResources`"));
     }
 
     #[test]

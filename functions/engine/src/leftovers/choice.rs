@@ -111,12 +111,14 @@ impl ChosenLeftovers {
             self.hold_stored_needs(run);
         }
         self.listed.wholes = parts::find_parts(&self.listed, lives, run);
+        self.retain_parts_without_proof();
     }
 
     /// Lets the entry `id` stay for `bar`, unless it has a reason already. A person's choice replaces a reason that only tells of
-    /// options or of an age, because more stays with a choice.
+    /// options, of an age or of a missing proof, because more stays with a choice.
     fn retain(&mut self, id: &str, bar: WhyEntryStays) {
-        if self.bars.get(id).is_none_or(|known| known.code == Code::Retained && bar.code == Code::RetainedByRequest) {
+        let is_weak = |known: &WhyEntryStays| matches!(known.code, Code::Retained | Code::UnprovenOrigin);
+        if self.bars.get(id).is_none_or(|known| is_weak(known) && bar.code == Code::RetainedByRequest) {
             self.bars.insert(id.to_owned(), bar);
         }
     }
@@ -333,7 +335,7 @@ fn lifts_retention(run: &Run, entry: &Entry, retained: &Entry) -> bool {
 }
 
 /// Returns the names by which other entries can have this one in their `needs`.
-fn names(entry: &Entry) -> impl Iterator<Item = &str> {
+pub(super) fn names(entry: &Entry) -> impl Iterator<Item = &str> {
     let short = key_id(&entry.physical_id).filter(|id| *id != entry.physical_id);
     [entry.physical_id.as_str()].into_iter().chain(short).chain(entry.facts.aliases.iter().map(String::as_str))
 }

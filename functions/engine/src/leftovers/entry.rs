@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
+use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::request::label::Named;
@@ -128,6 +129,7 @@ impl Entry {
         {
             return new;
         }
+        new.facts.made = Made::merged(self.facts.made, new.facts.made);
         if let Some(entry) = self.after_rollback(&new) {
             return entry;
         }
@@ -140,7 +142,7 @@ impl Entry {
         }
         // An ID alone must not replace a saved row.
         if self.kind == Kind::Orphan && new.kind == Kind::Orphan && new.saved_row.is_none() && !new.is_begun_create() {
-            return self.clone();
+            return Entry { facts: Facts { made: new.facts.made, ..self.facts.clone() }, ..self.clone() };
         }
         new.facts.needs.extend(self.facts.needs.iter().cloned());
         new.facts.aliases.extend(self.facts.aliases.iter().cloned());

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::Millis;
-use ebb_model::cdkd::history::LastSeen;
+use ebb_model::cdkd::history::{LastSeen, Made};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
 use serde::{Deserialize, Serialize};
@@ -84,6 +84,9 @@ pub struct Facts {
     pub undeployed: Option<Undeployed>,
     /// Has the earliest time at which AWS deletes a key in its waiting period.
     pub aws_deletes_at: Option<Millis>,
+    /// Says when a deployment of the stack has made the resource, or the one that the leftover belongs to. `None` if nothing shows
+    /// that, or if a person may have taken the resource out of its state. Lists before version 8 do not have this.
+    pub made: Option<Made>,
     /// Has the properties that follow from the `needs` of an entry of an earlier release. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
 }

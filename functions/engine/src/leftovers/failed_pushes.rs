@@ -54,6 +54,7 @@ impl Entry {
             return None;
         }
         let mut entry = Entry { left_at: self.left_at.max(new.left_at), ..self.clone() };
+        entry.facts.made = new.facts.made;
         entry.facts.needs.extend(new.facts.needs.iter().cloned());
         entry.facts.marks.extend(new.facts.marks.iter().cloned());
         // The deployment may have moved the date that AWS gives for it, so an earlier check says nothing any more.

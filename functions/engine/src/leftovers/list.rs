@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Entry, Kind, LeftBy, Update};
 
-pub(crate) const LIST_VERSION: u64 = 7;
+pub(crate) const LIST_VERSION: u64 = 8;
 /// After this time no call of an entry's run can come any more, which would add it again.
 const RUN_IS_OVER: Millis = 7 * 86_400_000;
 

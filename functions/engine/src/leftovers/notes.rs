@@ -8,7 +8,7 @@
 use std::collections::BTreeSet;
 
 use ebb_model::json::is_default;
-use ebb_model::request::OnlyLeftovers;
+use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::time::words;
 use ebb_model::{Millis, Options, Reason, Run, text};
 use serde::{Deserialize, Serialize};
@@ -46,6 +46,9 @@ pub struct RefusedByAws {
     pub reason: Reason,
     /// Has a digest of the run's options. With others, the check may pass.
     pub options: String,
+    /// Has the run's `madeWithin`. Lists before version 8 do not have this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub made_within: Option<MadeWithin>,
     /// Says when a run first got this answer.
     pub since: Millis,
 }

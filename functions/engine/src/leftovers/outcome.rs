@@ -27,6 +27,10 @@ impl Outcome {
     /// Returns what the run has learnt about the entry `id`, or `None` if that is nothing new.
     pub(super) fn from_record(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
         let (run, row) = (&record.run, record.resources.get(id)?);
+        // The leftover may be someone else's, so this request says nothing about it.
+        if entry.lack_of_proof(run).is_some() {
+            return None;
+        }
         // What no option deletes is due only for a request that wants everything gone.
         let has_options = entry.missing_option(run).is_none() && (entry.never().is_none() || run.options.delete_retained);
         let is_due = has_options && entry.too_young(run).is_none() || entry.facts.is_of_cancelled_deployment();
@@ -47,7 +51,7 @@ impl Outcome {
             false => Outcome::default(),
         };
         // Only a run that confirms an orphan checks its delete. Any other run would replace what that has found.
-        let is_unchecked = entry.is_confirmable_orphan() && !entry.is_confirmed_by(run);
+        let is_unchecked = entry.is_confirmable_orphan() && !entry.is_confirmed_by(run) && !entry.is_proven_for(run);
         if is_unchecked && entry.notes.refused_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
             return None;
         }
@@ -74,7 +78,8 @@ fn refused_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Op
     let reason = refusal(row)?;
     let known = entry.refused_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
     let options = RefusedByAws::digest_of(&record.run.options);
-    Some(known.unwrap_or(RefusedByAws { reason: reason.into(), options, since: record.at }))
+    let made_within = record.run.options.made_within;
+    Some(known.unwrap_or(RefusedByAws { reason: reason.into(), options, made_within, since: record.at }))
 }
 
 /// Returns why a retained leftover needs attention, and which field of a request deletes it. Returns `None` if it needs none.

@@ -238,12 +238,15 @@ impl Entry {
         if self.is_named_by(run) {
             return Some(WhyEntryStays::new(Code::RetainedByRequest, "retained by retainResources"));
         }
-        self.after_confirmation(run).bar_of_cause(run)
+        self.lack_of_proof(run).or_else(|| self.after_confirmation(run).bar_of_cause(run))
     }
 
-    /// Returns the entry without the causes that the request's confirmation ends. It still needs the usual options.
+    /// Returns the entry without the causes that the request's confirmation or its proof ends. It still needs the usual options.
     pub(super) fn after_confirmation(&self, run: &Run) -> Cow<'_, Entry> {
         if !self.is_confirmed_by(run) {
+            if self.is_proven_for(run) {
+                return Cow::Owned(Entry { cause: self.cause_if_proven(), ..self.clone() });
+            }
             return Cow::Borrowed(self);
         }
         let mut cause = self.cause;

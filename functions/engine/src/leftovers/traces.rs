@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_catalog::is_custom_resource;
-use ebb_model::cdkd::history::{EarlierKeys, TriedCreate};
+use ebb_model::cdkd::history::{EarlierKeys, Made, TriedCreate};
 use ebb_model::cdkd::owner::{only_owner, owners_of};
 use ebb_model::json::is_default;
 use ebb_model::provider::snapshot;
@@ -38,6 +38,8 @@ pub struct Traces {
     pub waiting_days: BTreeMap<String, u64>,
     /// Lists the resources that the failed deployments of this life have created. `None` if cdkd's events show a successful one.
     pub created_in_vain: Option<BTreeSet<String>>,
+    /// Says when deployments have made the resources that can leave an entry, as far as the events show it.
+    pub made: BTreeMap<String, Made>,
     /// The creates of failed deployments that may have met a leftover.
     pub tried_creates: Vec<TriedCreate>,
     /// AWS retains backups of these resources that are no final snapshot.

@@ -208,6 +208,11 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         Kind::PendingDeletion => (LeftBy::WaitingPeriod, Facts::default()),
         Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
     };
+    if !matches!(kind, Kind::Orphan | Kind::PendingDeletion) {
+        // What a leftover leaves follows that leftover.
+        let of_leftover = record.traces.listed.entries.get(id).and_then(|leftover| leftover.facts.made);
+        facts.made = record.traces.made.get(id).copied().or(of_leftover);
+    }
     facts.takes_name = (kind == Kind::Retained).then(|| record.traces.fixed_names.contains(id));
     if matches!(kind, Kind::Retained | Kind::FinalSnapshot)
         && let Some(created) = &record.traces.created_in_vain
@@ -310,6 +315,7 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
             let mut left = new_entry(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
             if matches!(row.preflight_result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
                 (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
+                left.facts.made = None;
             }
             Some(left)
         }
@@ -356,6 +362,10 @@ fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
     left::left_by_run(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
         let mut left = entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why);
         left.facts.is_only_retained = is_only_retained;
+        if cause == LeftBy::SparedLogs && !is_only_retained && !left::is_spared_only_for_audit(record, name) {
+            // Others may write to it, so it does not belong to this writer alone.
+            left.facts.made = None;
+        }
         Entry { unverified: true, cause: Some(cause), ..left }
     })
 }

@@ -31,6 +31,12 @@ pub(crate) fn left_by_run(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_
     }))
 }
 
+/// Says whether the log group has the audit logs of one resource, and nothing else retains or uses it.
+pub(crate) fn is_spared_only_for_audit(record: &RunRecord, name: &str) -> bool {
+    let Some(group) = record.traces.log_groups.get(name) else { return false };
+    group.contents == LogContents::Audit && group.kept.is_none() && group.used_by.iter().all(|id| is_deleted(record, id))
+}
+
 /// Returns why the run lists the log group as a leftover, for people, or `None` if it does not list the group.
 fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> {
     if group.is_deleted(record, name) {

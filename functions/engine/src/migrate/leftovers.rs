@@ -1,6 +1,7 @@
 //! Opens a list of leftovers. An entry of version 1 has no cause. Only for snapshots and log groups does it
 //! tell enough to get one. An entry of version 2 has no row, so it gets the few properties that follow from its `needs`.
-//! Later versions have only added to version 3.
+//! Later versions have only added to version 3. An entry before version 8 does not say which deployment has made its resource.
+//! Its dates would also fit an imported one, so it gets no such proof.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -37,6 +37,8 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
         } else if seen.row.resource_type == LOG_GROUP && !is_still_named(own, &links, own.len() + n, &candidate.physical_id) {
             candidate.is_like_retained = seen.is_removal_proven;
             candidate.rolled_back_in = rolled_back_in;
+        } else if seen.row.resource_type == LOG_GROUP {
+            candidate.facts.made = None;
         }
         candidate.holds = emptiers_of(seen, &emptied);
         if seen.record_at.is_none() || seen.keys.is_empty() && unknown_keys::is_unreadable_in(&seen.row.properties) {
@@ -77,6 +79,7 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
             identities: identity_hashes(row, region),
             needs: &seen.keys | &seen.written_keys,
             last_seen: Some(seen.last_seen),
+            made: seen.made,
             takes_name: Some(seen.takes_name),
             undeployed: (seen.rolled_back_in.is_some() && !seen.was_deployed).then_some(Undeployed::CreatedInVain),
             ..Facts::default()

@@ -164,6 +164,8 @@ codes! {
     /// Nothing proves that the resource with this name in AWS is still the recorded one. This can happen to a leftover, to an
     /// imported inline policy, and to what a failed deployment or a replacement has left.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
+    /// Ebb cannot prove that a deployment of the preview has made the leftover, so `delete-everything` leaves it.
+    UnprovenOrigin,
     /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
@@ -271,7 +273,8 @@ impl Code {
             | Code::RecordGone
             | Code::Retained
             | Code::RetainedByRequest
-            | Code::StillNeeded => return None,
+            | Code::StillNeeded
+            | Code::UnprovenOrigin => return None,
         })
     }
 }

@@ -7,6 +7,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserialize
 use serde::forward_to_deserialize_any;
 use serde_json::value::RawValue;
 
+use super::MadeWithin;
 use super::context::{self, RequestContext};
 use crate::json::members::Members;
 use crate::text::nearest::nearest;
@@ -174,9 +175,10 @@ impl Object<'_, '_> {
             return Err(InputProblem::Name(text::escaped(twice), "is given twice".to_owned()));
         }
         let Some(unknown) = self.members.entries.keys().find(|name| !self.known.contains(&name.as_str())) else { return Ok(()) };
-        let hint = match nearest(unknown, self.known.iter().copied()).first() {
+        let documented = Vec::from_iter(self.known.iter().copied().filter(|name| *name != MadeWithin::FIELD));
+        let hint = match nearest(unknown, documented.iter().copied()).first() {
             Some(near) => format!("did you mean `{near}`?"),
-            None => format!("the fields are {}", self.known.join(", ")),
+            None => format!("the fields are {}", documented.join(", ")),
         };
         Err(InputProblem::Name(text::escaped(unknown), format!("is not a field here; {hint}")))
     }

@@ -41,6 +41,7 @@ fn every_field_is_read() {
     assert_eq!(
         request.options,
         Options {
+            made_within: None,
             remove_protection: true,
             delete_data: true,
             delete_retained: false,

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::blocks_deployment;
+use ebb_engine::leftovers::{blocks_deployment, note_made};
 use ebb_engine::log_groups::earlier::{earlier_log_groups, log_groups_of};
 use ebb_engine::orphans::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_engine::retention::causes::disposition::Reasons;
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::outside_data::{OutsideData, WrittenKeys, bucket_name};
 use ebb_engine::{Graph, Node, RunRecord, migrate};
-use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
+use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, Made, PastRun, TriedCreate, Unrecorded};
 use ebb_model::cdkd::identity::identities;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
@@ -46,6 +46,8 @@ pub(super) struct Found {
     /// The data that has moved to other stacks, except buckets, which are among `written_keys`.
     pub(super) moved_data: Vec<OutsideData>,
     tried_creates: Vec<TriedCreate>,
+    /// When deployments have made the resources of the run, by their IDs.
+    made: BTreeMap<String, Made>,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
     /// Why there may be more.
@@ -77,6 +79,10 @@ pub(super) async fn find(
     for (stack, state) in &states {
         history.add_orphans(stack, state);
     }
+    if !gaps.is_empty() {
+        history.note_gap();
+    }
+    let made = nodes.iter().filter_map(|node| Some((node.id.clone(), history.made(&node.row)?))).collect();
     let earlier_keys = history.earlier_keys();
     let mut written_keys = history.written_keys();
     let alias_targets = history.alias_targets();
@@ -134,6 +140,7 @@ pub(super) async fn find(
         dropped_buckets,
         moved_data,
         tried_creates,
+        made,
         lacks_success,
         gaps,
         without_policy,
@@ -147,6 +154,9 @@ impl Found {
     pub(super) fn note(self, record: &mut RunRecord, graph: &Graph) {
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
+        }
+        if !record.run.dry_run {
+            note_made(record, graph, self.made, &self.log_rows);
         }
         record.traces.log_groups = earlier_log_groups(self.log_rows);
         let mut created = BTreeSet::new();

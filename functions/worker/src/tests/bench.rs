@@ -38,6 +38,7 @@ pub(super) struct FakeProvider {
     /// The tags in AWS, by physical ID. Other resources have none.
     pub(super) tags: Mutex<Vec<(&'static str, Result<Tags, DeleteError>)>>,
     pub(super) created_at: Mutex<Option<Millis>>,
+    pub(super) oldest_object: Mutex<Option<Millis>>,
     pub(super) protection: Mutex<Option<String>>,
     /// How long each call takes.
     pub(super) takes_ms: AtomicU64,
@@ -54,6 +55,10 @@ impl Provider for FakeProvider {
 
     async fn current(&self, _: &Resource, _: &Context<'_>) -> Result<Current, DeleteError> {
         Ok(Current::created(*self.created_at.lock().unwrap()))
+    }
+
+    async fn has_object_before(&self, _: &Resource, _: &Context<'_>, time: u64) -> Result<bool, DeleteError> {
+        Ok(self.oldest_object.lock().unwrap().is_some_and(|at| at < time))
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -102,3 +102,48 @@ async fn a_confirmation_deletes_no_table_that_is_newer_than_the_one_that_left_th
         assert_eq!(fixture.call_count(), deletes, "{result:?}");
     }
 }
+
+/// The outcome of the delete of a renamed resource in a run with `madeWithin`. A deployment ran from `T - 900_000` on.
+async fn delete_orphan(resource_type: &str, is_create_seen: bool, created_at: Option<u64>, oldest_object: u64) -> TaskOutcome {
+    let mut fixture = fixture();
+    let made =
+        json!({"after": T - 900_000, "before": T - 800_000, "isCreateSeen": is_create_seen, "lastDeployedAt": T - 700_000});
+    let entry = json!({
+        "kind": "orphan", "id": "Orders/Old", "type": resource_type, "physicalId": "old", "why": "", "leftAt": T - 1, "runId": "r",
+        "cause": "orphan", "identifier": {"createdBefore": T - 700_000}, "wasCandidate": true, "made": made,
+    });
+    let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
+    fixture.store.memory.raw_put(&fixture.request.run.key().leftovers(), json!({"version": 8, "entries": [entry]}).to_string());
+    (fixture.request.task.id, fixture.request.task.resource_type) = (format!("Orders/{name}"), resource_type.into());
+    let within = json!({"from": T - 2_000_000, "until": T});
+    let options = json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "madeWithin": within});
+    fixture.request.run.options = serde_json::from_value(options).unwrap();
+    let variables = [("EBB_APP", "ebb"), ("EBB_ALLOW_DELETE_RETAINED", "*")];
+    let variable = |name: &str| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
+    fixture.deps.guardrails = ebb_engine::Guardrails::from_vars(variable).unwrap();
+    *fixture.provider.standing.lock().unwrap() = Some(Ok(Standing::default()));
+    *fixture.provider.created_at.lock().unwrap() = created_at;
+    *fixture.provider.oldest_object.lock().unwrap() = Some(oldest_object);
+    fixture.will_return(Ok(Progress::DELETED));
+    fixture.delete().await.outcome
+}
+
+#[tokio::test(start_paused = true)]
+async fn with_dates_a_leftover_goes_only_if_aws_agrees_that_their_deployment_has_made_it() {
+    let (table, bucket) = ("AWS::DynamoDB::Table", "AWS::S3::Bucket");
+    let (during, before_deployment, before_opening) = (T - 850_000, T - 1_000_000, T - 3_000_000);
+    for (resource_type, is_create_seen, created_at, oldest_object, goes) in [
+        (table, true, Some(during), 0, true),
+        (table, false, Some(during), 0, true),
+        (table, true, Some(before_opening), 0, false),
+        (table, true, Some(before_deployment), 0, false),
+        (table, false, None, 0, false),
+        (bucket, true, Some(during), during, true),
+        (bucket, true, Some(during), before_opening, false),
+        (bucket, false, Some(during), during, false),
+    ] {
+        let outcome = delete_orphan(resource_type, is_create_seen, created_at, oldest_object).await;
+        let is_refused = matches!(outcome, TaskOutcome::Checked(Preflight::Refuses { reason: Code::UnprovenOrigin, .. }));
+        assert_eq!((outcome == TaskOutcome::Deleted, is_refused), (goes, !goes), "{resource_type} {created_at:?}: {outcome:?}");
+    }
+}

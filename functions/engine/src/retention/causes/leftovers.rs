@@ -175,7 +175,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
         | Code::SnapshotQuota => &[Cause::Guard],
         // These stay on purpose. As in a teardown, `deleteRetained` then spares what they need in order to work.
         Code::RetainedByRequest => &[Cause::Request, Cause::Spared],
-        Code::Retained | Code::TakenOver => &[Cause::Spared],
+        Code::Retained | Code::TakenOver | Code::UnprovenOrigin => &[Cause::Spared],
         // Its delete was wanted, and has failed or is not possible. Only what its data needs stays with it.
         Code::BadServiceToken
         | Code::Blocked

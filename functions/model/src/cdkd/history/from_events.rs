@@ -31,12 +31,12 @@ pub(super) enum Maker {
 }
 
 impl Line {
-    fn place(&self) -> Place {
+    pub(super) fn place(&self) -> Place {
         (self.stack_name.clone(), self.logical_id.clone())
     }
 
     /// Returns a row with only what the event tells: the type, the IDs, and which API has created the resource.
-    fn row(&self) -> Row {
+    pub(super) fn row(&self) -> Row {
         let provisioned_by = if self.provisioned_by == "cc-api" { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk };
         Row { provisioned_by, physical_id: self.physical_id.clone(), ..bare_row(&self.logical_id, &self.resource_type, "") }
     }

@@ -17,6 +17,7 @@ mod from_events;
 mod from_records;
 mod last_seen;
 mod log_rows;
+mod made;
 mod push;
 mod runs;
 mod sample;
@@ -33,6 +34,8 @@ pub use from_records::{OldVersion, records_in_journal, records_in_version};
 pub use last_seen::LastSeen;
 pub(crate) use log_rows::LogGroupsOf;
 use log_rows::LogRows;
+use made::Creates;
+pub use made::Made;
 pub use push::{MOST_SKEW, Push, PushEnd};
 pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
@@ -87,6 +90,9 @@ pub struct Unrecorded {
     pub rolled_back_in: Option<Period>,
     /// Whether a successful deployment has named it.
     pub was_deployed: bool,
+    /// When a deployment has made it. For a candidate, that is `None` unless the history also shows that no person has taken it
+    /// out of its state.
+    pub made: Option<Made>,
     maker: Maker,
     is_of_unfinished_run: bool,
     /// The version that `record_at` names.
@@ -112,6 +118,7 @@ impl Unrecorded {
             is_retained: false,
             is_removal_proven: false,
             rolled_back_in: None,
+            made: None,
             maker: Maker::Other,
             is_of_unfinished_run: false,
             version: None,
@@ -122,6 +129,15 @@ impl Unrecorded {
     /// Says whether it may still be in AWS: it is a data store, its policy retains it, or a run that did not finish has left it.
     fn is_candidate(&self) -> bool {
         is_store(&self.row.resource_type) || self.is_retained || self.is_of_unfinished_run
+    }
+
+    /// Says whether a deployment has left it: by a removal, a replacement, its own rollback, or by being cancelled. After `cdkd
+    /// orphan` or `cdkd rollback`, a person may want it to stay.
+    fn is_left_by_deployment(&self, name: &Name, creates: &Creates, has_versions: bool) -> bool {
+        let is_unrecorded = self.last_seen == LastSeen::InUnfinishedRun && !self.was_deployed;
+        self.is_removal_proven
+            || self.rolled_back_in.is_some()
+            || is_unrecorded && creates.is_only_in_cancelled_run(name, has_versions)
     }
 
     /// Whether a deployment that did not end well has made it, and none of the `runs` has succeeded without it since.
@@ -198,6 +214,9 @@ pub struct History {
     /// Those of today and of all old records.
     aliases: Aliases,
     log_rows: LogRows,
+    creates: Creates,
+    /// Whether the old versions show every resource that a state has had and lost.
+    has_versions: bool,
 }
 
 impl History {
@@ -220,7 +239,9 @@ impl History {
                 }
             }
         }
-        history.add_runs(from_events::runs_of_this_life(runs, places.clone()));
+        let runs = from_events::runs_of_this_life(runs, places.clone());
+        history.add_runs(runs);
+        history.creates = Creates::among(runs);
         // An event has no policy, so that of the replacement stands in until an old version tells.
         for seen in history.seen.values_mut() {
             let policy =
@@ -230,6 +251,16 @@ impl History {
         // cdkd writes its events every two seconds, so the state can know more.
         history.begun.retain(|place, _| !places.contains(place));
         history
+    }
+
+    /// Notes that Ebb has not read all of the history. Call it after the last version is added.
+    pub fn note_gap(&mut self) {
+        self.has_versions = false;
+    }
+
+    /// Returns when a deployment has made a resource of today's states, or `None` if nothing shows that one has.
+    pub fn made(&self, row: &Row) -> Option<Made> {
+        self.creates.for_recorded(row)
     }
 
     /// Returns the keys that today's data has had before, or that others have written with, and that its records do not show.
@@ -305,6 +336,9 @@ impl History {
             }
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
+                if seen.is_left_by_deployment(&name, &self.creates, self.has_versions) {
+                    seen.made = self.creates.for_unrecorded(&seen.row);
+                }
                 seen.keys.extend(self.aliases.resolve(&seen.keys));
                 seen.written_keys = self.aliases.resolve(&self.named_keys.keys_for(&seen.row).map(str::to_owned).collect());
                 candidates.push(seen);
@@ -312,7 +346,9 @@ impl History {
         }
         candidates.extend(self.begun.into_values());
         candidates.sort_by_key(|seen| !is_store(&seen.row.resource_type));
-        candidates.extend(self.log_rows.into_rows());
+        for writer in self.log_rows.into_rows() {
+            candidates.push(Unrecorded { made: self.creates.for_unrecorded(&writer.row), ..writer });
+        }
         candidates
     }
 

@@ -87,6 +87,11 @@ impl PastRun {
         self.lines.iter().any(|line| line.event_type == "RUN_FINISHED" && line.result == "SUCCEEDED")
     }
 
+    /// Whether it has a closing event, which a cancelled run lacks.
+    pub(super) fn has_ended(&self) -> bool {
+        self.lines.iter().any(|line| line.event_type == "RUN_FINISHED")
+    }
+
     /// Whether it is a deployment that has ended in success since a state was `written_at`, by the clock of S3. cdkd writes its
     /// last event after its last state. Within one of S3's whole seconds, the state's own `last_modified` tells the order.
     pub fn has_deployed_since(&self, written_at: Millis, last_modified: Option<Millis>) -> bool {
@@ -113,8 +118,13 @@ impl PastRun {
 
     /// Estimates when the run began by the clock of S3: the time of its file, minus the span of its events and S3's rounding.
     pub fn began_at(&self) -> Millis {
+        self.first_event_at().saturating_sub(S3_ROUNDING)
+    }
+
+    /// Returns the time of its first event by the clock of S3, without a margin.
+    pub(super) fn first_event_at(&self) -> Millis {
         let duration = self.last_event_at().saturating_sub(self.lines.first().map_or(0, Line::at));
-        self.written_at.saturating_sub(duration + S3_ROUNDING)
+        self.written_at.saturating_sub(duration)
     }
 
     /// Returns the time of its last event by the clock of the computer that ran it, or 0 if that is unknown.

@@ -4,6 +4,7 @@ mod cancelled;
 mod coming_back;
 mod entries;
 mod failed_deployments;
+mod made_within;
 mod many_pushes;
 mod rule;
 mod saved_buckets;

@@ -198,3 +198,31 @@ async fn a_choice_that_takes_too_long_is_refused_with_a_remedy_that_works() {
     );
     assert_eq!(night(&fixture, 1, tidy(json!({"names": ["Pr-1*"]})), |_| deleting(1)).await.started(), ["Pr-1"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn with_dates_it_chooses_only_lists_with_a_proof_and_passes_no_keep_or_protected_stack() {
+    let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
+    for (name, days) in [("Pr-own", 5), ("Pr-early", 50), ("Pr-late", 1), ("Pr-kept", 5), ("Pr-protected", 5)] {
+        let at = T - days * DAY;
+        let orphan = json!({
+            "kind": "orphan", "cause": "orphan", "id": format!("{name}/Old"), "type": "AWS::DynamoDB::Table", "physicalId": name,
+            "why": "", "leftAt": T - 1, "runId": "r", "wasCandidate": true, "identifier": {"createdBefore": at},
+            "made": {"after": at, "before": at, "isCreateSeen": true, "lastDeployedAt": at},
+        });
+        put(&fixture, &format!("ebb/leftovers/cdkd/{name}/us-east-1.json"), &json!({"version": 8, "entries": [orphan]}));
+    }
+    left(&fixture, "Pr-unproven", 5);
+    put(&fixture, "ebb/kept/cdkd/Pr-kept/us-east-1.json", &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
+    let mut protected = stack("Pr-protected", 3, &[]);
+    protected["terminationProtection"] = true.into();
+    put(&fixture, &key("Pr-protected"), &protected);
+
+    let mut input = tidy(json!({"names": ["Pr-*"]}));
+    for option in ["deleteData", "deleteRetained", "removeProtection"] {
+        input[option] = true.into();
+    }
+    input["madeWithin"] = json!({"from": T - 10 * DAY, "until": T - 2 * DAY});
+    let ended = night(&fixture, 0, input.clone(), |_| deleting(1)).await;
+    assert_eq!(ended.started(), ["Pr-own"], "{}", ended.output);
+    assert_eq!(ended.teardowns[0]["madeWithin"], input["madeWithin"]);
+}

@@ -1,0 +1,107 @@
+//! Says what the option `madeWithin` changes for an entry. A run with it deletes only what a deployment of the stack has made within
+//! its dates. In return, it needs no confirmation for an orphan or a log group with that proof. It ends no choice of a person.
+//!
+//! For example, the list of `Shop-pr-42` has a table that another repository's pull request 42 left last year, and one that
+//! today's pull request has renamed. The run deletes only the second.
+
+use std::collections::BTreeMap;
+
+use ebb_model::cdkd::history::{Made, Unrecorded};
+use ebb_model::log_groups::written_by;
+use ebb_model::request::MadeWithin;
+use ebb_model::{Code, Millis, Run};
+
+use super::choice::ChosenLeftovers;
+use super::{Entry, Kind, LeftBy, WhyEntryStays};
+use crate::{Graph, Node, ResourceRecord, RunRecord};
+
+const NO_PROOF: &str = "Ebb cannot prove that it is the preview's";
+
+/// Notes in a first record when the resources were `made` that can leave an entry, and the `earlier_writers` of log groups. The
+/// others would only enlarge a record that each step writes.
+pub fn note_made(record: &mut RunRecord, graph: &Graph, mut made: BTreeMap<String, Made>, earlier_writers: &[Unrecorded]) {
+    for Node { id, row, .. } in graph.nodes() {
+        let is_retained = record.resources.get(id).is_some_and(ResourceRecord::is_retained);
+        let is_held = record.traces.candidates.iter().any(|candidate| candidate.holds.contains(id));
+        let leaves_data = ebb_catalog::can_hold_data(&row.resource_type) || !written_by(row).is_empty();
+        if !(is_retained || is_held || leaves_data || row.resource_type.starts_with("AWS::KMS::")) {
+            made.remove(id);
+        }
+    }
+    for writer in earlier_writers {
+        let id = Node::new(&writer.stack, writer.row.clone()).id;
+        // A resource of the state can have the same logical ID, and the proof of another one says nothing about it.
+        if !record.resources.contains_key(&id) {
+            made.extend(writer.made.map(|when| (id, when)));
+        }
+    }
+    record.traces.made = made;
+}
+
+impl WhyEntryStays {
+    /// Returns the reason of a leftover that may be someone else's, because of `why`.
+    pub fn unproven_origin(why: &str) -> WhyEntryStays {
+        WhyEntryStays::new(Code::UnprovenOrigin, format!("{NO_PROOF}: {why}"))
+    }
+}
+
+impl Entry {
+    /// Returns when the leftover was made, if that fits the dates. The worker still compares it with AWS's date.
+    pub(super) fn made_within(&self, within: MadeWithin) -> Option<Made> {
+        // AWS dates a snapshot, and not the resource whose data it has.
+        self.facts.made.filter(|made| made.fits(within) && (made.is_create_seen || !self.is_copy()))
+    }
+
+    /// Says whether the request has dates, and the proof for them takes the place of the confirmation that the leftover needs.
+    pub(super) fn is_proven_for(&self, run: &Run) -> bool {
+        run.options.made_within.is_some_and(|within| self.made_within(within).is_some())
+    }
+
+    /// Returns the cause that the leftover has for a request that has proven it. A choice stays what it is.
+    pub(super) fn cause_if_proven(&self) -> Option<LeftBy> {
+        match self.cause {
+            Some(LeftBy::Orphan) if self.kind == Kind::Orphan && self.facts.was_candidate => Some(LeftBy::DeletionPolicy),
+            Some(LeftBy::SparedLogs) if !self.facts.is_only_retained => Some(LeftBy::MadeByAws),
+            other => other,
+        }
+    }
+
+    /// Returns why a request with dates leaves the leftover for lack of a proof. `None` if it has the proof, or needs none because
+    /// a choice or the leftover's type decides.
+    pub(super) fn lack_of_proof(&self, run: &Run) -> Option<WhyEntryStays> {
+        let within = run.options.made_within?;
+        let has_other_reason = self.is_routine() || self.never().is_some_and(|never| never.code != Code::Retained);
+        if has_other_reason || self.made_within(within).is_some() {
+            return None;
+        }
+        Some(WhyEntryStays::unproven_origin(match self.facts.made {
+            Some(made) if !made.fits(within) => "the dates of its deployments do not fit the pull request",
+            _ if self.is_begun_create() => "a deployment began to create it, and its name is unknown",
+            _ if self.kind == Kind::Orphan => "someone may have imported it, or taken it out of the stack to save it",
+            _ => "nothing shows that a deployment has made it",
+        }))
+    }
+
+    /// Says whether `created_at`, the date that AWS gives for the leftover, completes the proof for these dates.
+    pub fn is_dated_within(&self, within: MadeWithin, created_at: Option<Millis>) -> bool {
+        let Some(made) = self.made_within(within) else { return false };
+        match created_at {
+            // AWS makes a log group at its first line, which can come long after the deployment of its writer.
+            Some(at) if self.kind == Kind::LogGroup => at >= within.from,
+            _ => made.agrees_with(created_at, within),
+        }
+    }
+}
+
+impl ChosenLeftovers {
+    /// Lets each part stay whose whole lacks the proof, such as the policy that a preview has given to an imported bucket.
+    pub(super) fn retain_parts_without_proof(&mut self) {
+        for (id, bar) in self.bars.clone() {
+            if bar.code == Code::UnprovenOrigin {
+                for part in self.listed.with_parts(&id) {
+                    self.bars.entry(part.to_owned()).or_insert_with(|| bar.clone());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! With `madeWithin`, a run for leftovers deletes what the deployments of a pull request have made, and nothing else.
+
+use std::collections::BTreeSet;
+
+use ebb_engine::leftovers::remains::{Standing, sort_remains};
+use ebb_model::request::MadeWithin;
+
+use super::*;
+
+const BUCKET: &str = "AWS::S3::Bucket";
+
+/// A preview whose pull request was open for an hour before and after its history.
+struct Closed {
+    preview: Preview,
+    within: MadeWithin,
+}
+
+fn everything() -> Value {
+    json!({"deleteData": true, "deleteRetained": true, "deleteLogs": true, "removeProtection": true, "skipFinalSnapshot": true})
+}
+
+impl Closed {
+    async fn after(name: &str, teardown: Value) -> Closed {
+        Closed::from_history(RecordedHistory::read(name).unwrap(), teardown).await
+    }
+
+    async fn from_history(history: RecordedHistory, teardown: Value) -> Closed {
+        let within = MadeWithin { from: history.versions[0].at - HOUR, until: history.ended_at() + HOUR };
+        let mut preview = Preview::from_history(history).await;
+        preview.tear_down(teardown).await;
+        Closed { preview, within }
+    }
+
+    async fn delete_everything(&mut self) -> RunRecord {
+        let mut options = everything();
+        options["madeWithin"] = json!(self.within);
+        self.preview.delete_leftovers(options, &[]).await
+    }
+
+    /// The types of what is still in AWS after a run.
+    async fn survivors(&mut self) -> Vec<String> {
+        self.delete_everything().await;
+        let types = self.preview.aws.iter().map(|resource| resource["type"].as_str().unwrap().to_owned());
+        BTreeSet::from_iter(types).into_iter().collect()
+    }
+
+    async fn standing(&self, resource_type: &str) -> Standing {
+        let list = leftovers::read(&self.preview.fixture.bucket.memory, &self.preview.key()).await.unwrap();
+        let remains = sort_remains(&list, self.within, self.preview.fixture.deps.services.clock.now());
+        remains.into_iter().find(|left| left.resource_type == resource_type).unwrap().standing
+    }
+
+    /// Gives another stack a state with this one resource.
+    fn deploy_other(&self, row: Value) {
+        let state = json!({"version": 8, "stackName": "Other", "region": REGION, "resources": {"It": row}, "lastModified": T});
+        self.preview.fixture.put(&self.preview.key().sibling("Other").state(), &state.to_string());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_deployments_have_left_goes_without_a_confirmation() {
+    for name in [
+        "renamed",
+        "replaced",
+        "rolled-back",
+        "first-rolled-back-pushed",
+        "failed-twice",
+        "nested-removed",
+        "log-group-removed",
+        "bucket-key-renamed",
+    ] {
+        for teardown in [json!({}), everything()] {
+            for history in RecordedHistory::in_both_forms(name) {
+                let mut closed = Closed::from_history(history, teardown.clone()).await;
+                assert_eq!(closed.survivors().await, [""; 0], "{name} after {teardown}");
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_first_deployment_that_has_rolled_back_leaves_nothing() {
+    let mut history = RecordedHistory::read("first-rolled-back-pushed").unwrap();
+    let end = history.versions.iter().position(|version| version.key.ends_with(".jsonl")).unwrap();
+    history.versions.truncate(end + 1);
+    let events = history.versions[end].body.clone().unwrap();
+    history.aws.retain(|resource| events.contains(resource["id"].as_str().unwrap()) && resource["type"] != "AWS::SQS::Queue");
+    let mut closed = Closed::from_history(history, everything()).await;
+    assert!(closed.preview.has(TABLE));
+    assert_eq!(closed.survivors().await, [""; 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn of_a_cancelled_deployment_only_a_create_without_an_id_stays_with_its_key() {
+    let mut closed = Closed::after("first-cancelled", everything()).await;
+    assert_eq!(closed.standing(BUCKET).await, Standing::Deletable);
+    // AWS deletes the policy with its bucket.
+    closed.preview.aws.retain(|resource| resource["type"] != "AWS::S3::BucketPolicy");
+    assert_eq!(closed.survivors().await, [TABLE, KEY]);
+    assert_eq!([closed.standing(TABLE).await, closed.standing(KEY).await], [Standing::Unproven; 2]);
+
+    assert!(!Closed::after("first-cancelled-no-flags", everything()).await.survivors().await.contains(&"AWS::SQS::Queue".into()));
+    assert_eq!(Closed::after("first-cancelled-pushed", everything()).await.survivors().await, [""; 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn deletion_protection_does_not_stop_the_delete_of_a_renamed_table() {
+    let mut closed = Closed::after("renamed", everything()).await;
+    closed.preview.protected = TABLE;
+    let options = json!({"deleteData": true, "deleteRetained": true, "madeWithin": closed.within});
+    closed.preview.delete_leftovers(options, &[]).await;
+    assert_eq!([closed.standing(TABLE).await, closed.standing(KEY).await], [Standing::Stuck; 2]);
+    assert_eq!(closed.survivors().await, [""; 0]);
+    assert_eq!(closed.standing(KEY).await, Standing::PendingDeletion);
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_was_made_too_early_or_deployed_too_late_stays_as_it_is() {
+    let history = RecordedHistory::read("renamed").unwrap();
+    let first_end = history.versions.iter().find(|version| version.key.ends_with(".jsonl")).unwrap().at;
+    let (start, end) = (history.versions[0].at - HOUR, history.ended_at() + HOUR);
+    for (from, until) in [(end, end + HOUR), (start - HOUR, start), (start, first_end)] {
+        let mut closed = Closed::after("renamed", json!({})).await;
+        let (own, aws, list) = (closed.within, closed.preview.aws.clone(), closed.preview.list().await);
+        closed.within = MadeWithin { from, until };
+        let record = closed.delete_everything().await;
+        assert!(record.resources.values().all(|row| row.has_reason(Code::UnprovenOrigin)), "{:?}", record.resources);
+        assert_eq!((&closed.preview.aws, closed.preview.list().await), (&aws, list));
+        assert_eq!(closed.standing(TABLE).await, Standing::OtherDates);
+        closed.within = own;
+        assert_eq!(closed.survivors().await, [""; 0]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_earlier_stack_of_the_same_name_keeps_its_entries_in_a_shared_list() {
+    let [first, second] = RecordedHistory::read("second-life").unwrap().around_destroy();
+    let within = MadeWithin { from: second.versions[0].at - HOUR, until: second.ended_at() + HOUR };
+    let mut preview = Preview::from_history(first).await;
+    preview.tear_down(json!({})).await;
+    let old = preview.list().await;
+    second.write_to(&preview.fixture.bucket.memory);
+    preview.fixture.wait(second.ended_at() + 10_000 - preview.fixture.deps.services.clock.now()).await;
+    preview.tear_down(json!({})).await;
+    let mut closed = Closed { preview, within };
+    assert!(closed.preview.has(BUCKET));
+    closed.delete_everything().await;
+    assert!(old.len() == 2 && old.iter().all(|entry| closed.preview.exists(&entry.physical_id)), "{old:?}");
+    let mut left = closed.preview.list().await;
+    left.retain(|entry| entry.kind != ebb_engine::leftovers::Kind::PendingDeletion);
+    assert_eq!(left, old);
+    assert!(!closed.preview.has(BUCKET));
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_a_person_has_taken_out_of_the_state_stays_with_its_key() {
+    for name in ["orphaned", "orphaned-with-delete", "rollback-command-pushed"] {
+        for history in RecordedHistory::in_both_forms(name) {
+            let mut closed = Closed::from_history(history, everything()).await;
+            let before = closed.preview.aws.clone();
+            closed.delete_everything().await;
+            assert!(closed.preview.has(TABLE) && closed.preview.aws == before, "{name}");
+            assert_eq!(closed.standing(TABLE).await, Standing::Unproven, "{name}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_imported_table_stays_and_the_key_beside_it_goes() {
+    let mut closed = Closed::after("imported", json!({})).await;
+    assert_eq!(closed.survivors().await, [TABLE]);
+    assert_eq!(closed.standing(TABLE).await, Standing::Unproven);
+}
+
+#[tokio::test(start_paused = true)]
+async fn nothing_goes_without_the_events() {
+    let mut history = RecordedHistory::read("renamed").unwrap();
+    history.versions.retain(|version| !version.key.contains("/deployments/"));
+    let mut closed = Closed::from_history(history, json!({})).await;
+    closed.delete_everything().await;
+    assert_eq!(closed.preview.aws.len(), 3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_many_pushes_the_proof_is_left_to_the_date_of_aws() {
+    let closed = Closed::after("replaced-late", json!({})).await;
+    let list = closed.preview.list().await;
+    let old = list.iter().find(|entry| entry.facts.was_candidate).unwrap();
+    let dates = [None, Some(closed.within.from - 1), Some(closed.within.from + 1), Some(closed.within.until)];
+    assert_eq!(dates.map(|at| old.is_dated_within(closed.within, at)), [false, false, true, false]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_saving_and_a_dismissal_hold_a_proven_orphan_and_its_key() {
+    for is_dismissed in [false, true] {
+        let mut closed = Closed::after("renamed", everything()).await;
+        let table = closed.preview.entry(TABLE).await;
+        if is_dismissed {
+            closed.preview.dismiss(TABLE).await;
+        } else {
+            let request = run(&closed.preview.stack, REGION, json!({"onlyLeftovers": true}));
+            closed.preview.run(Run { retain_resources: vec![table.name_in_run()], ..request }).await;
+        }
+        assert_eq!(closed.survivors().await, [TABLE, KEY]);
+        assert_eq!([closed.standing(TABLE).await, closed.standing(KEY).await], [Standing::Saved; 2]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn another_stack_that_records_or_needs_a_proven_orphan_holds_it() {
+    for is_recorded in [false, true] {
+        let mut closed = Closed::after("renamed", everything()).await;
+        let table = closed.preview.entry(TABLE).await.physical_id;
+        let arn = format!("arn:aws:dynamodb:{REGION}:{}:table/{table}", ebb_testing::ACCOUNT);
+        closed.deploy_other(if is_recorded {
+            json!({"resourceType": TABLE, "physicalId": table, "properties": {"TableName": table}})
+        } else {
+            let properties = json!({"Environment": {"Variables": {"TABLE": arn}}});
+            json!({"resourceType": "AWS::Lambda::Function", "physicalId": "reader", "properties": properties})
+        });
+        assert_eq!(closed.survivors().await, [TABLE, KEY], "{is_recorded}");
+        closed.preview.fixture.bucket.memory.raw_delete(&closed.preview.key().sibling("Other").state());
+        if !is_recorded {
+            assert_eq!(closed.standing(TABLE).await, Standing::Needed);
+            assert_eq!(closed.survivors().await, [""; 0]);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_log_group_that_aws_has_made_follows_its_function() {
+    let closed = Closed::after("function-renamed", json!({})).await;
+    let list = closed.preview.list().await;
+    assert_eq!(list.len(), 3);
+    for group in list {
+        let dates = [closed.within.from - 1, closed.within.until + 1];
+        assert_eq!(dates.map(|at| group.is_dated_within(closed.within, Some(at))), [false, true], "{group:?}");
+    }
+}
