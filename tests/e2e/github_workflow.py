@@ -14,7 +14,7 @@ import yaml
 
 from app import ARTIFACTS, ROOT, App
 from emulator.command import Command
-from github_api import REPOSITORY, GitHub
+from github_api import GitHub
 
 ACTION = ROOT / ".github/actions/teardown"
 
@@ -35,7 +35,8 @@ class Job:
         return {number: entry["outcome"] for number, entry in self.previews.items()}
 
     def annotations(self, level: str) -> list[str]:
-        return re.findall(rf"^::{level}::(.*)", self.log, re.MULTILINE)
+        read = re.sub(r"^::stop-commands::(\w+)$.*?^::\1::$", "", self.log, flags=re.MULTILINE | re.DOTALL)
+        return re.findall(rf"^::{level}::(.*)", read, re.MULTILINE)
 
 
 def workflows_in(page: Path) -> list[dict[str, Any]]:
@@ -55,24 +56,29 @@ def guide_inputs() -> dict[str, str]:
 
 
 def run_job(app: App, folder: Path, github: GitHub, event: str, number: int | None = None, variables: dict[str, str] | None = None,
-            **inputs: str) -> Job:
-    """`inputs` replace those of the guide, and `variables` those of the runner. `number` is the pull request that was closed."""
+            permissions: dict[str, str] | None = None, **inputs: str) -> Job:
+    """`inputs` and `permissions` replace those of the guide, and `variables` those of the runner. `number` is the closed pull request."""
     command = Command(ARTIFACTS / "ebb", app.emulator.endpoint, folder).having(**(variables or {}))
-    return run_step(command, github, event, number, **inputs)
+    return run_as_typed(command, github, event, number, _typed(inputs), permissions)
 
 
 def run_step(command: Command, github: GitHub, event: str, number: int | None = None, **inputs: str) -> Job:
-    return run_as_typed(command, github, event, number, guide_inputs() | {name.replace("_", "-"): value for name, value in inputs.items()})
+    return run_as_typed(command, github, event, number, _typed(inputs))
 
 
-def run_as_typed(command: Command, github: GitHub, event: str, number: int | None, typed: dict[str, str]) -> Job:
+def _typed(inputs: dict[str, str]) -> dict[str, str]:
+    return guide_inputs() | {name.replace("_", "-"): value for name, value in inputs.items()}
+
+
+def run_as_typed(command: Command, github: GitHub, event: str, number: int | None, typed: dict[str, str],
+                 permissions: dict[str, str] | None = None) -> Job:
     """The runner passes on each name as it was typed, and adds the default of an input that is missing in every letter case.
 
     https://github.com/actions/runner/blob/main/src/Runner.Worker/ActionRunner.cs
     """
     action = yaml.safe_load((ACTION / "action.yml").read_text(encoding="utf-8"))
     given = typed | {name: one.get("default", "") for name, one in action["inputs"].items() if name not in map(str.lower, typed)}
-    context = {"${{ toJSON(inputs) }}": json.dumps(given), "${{ github.token }}": github.token(guide_workflow()["permissions"])}
+    context = {"${{ toJSON(inputs) }}": json.dumps(given), "${{ github.token }}": github.token(permissions or guide_workflow()["permissions"])}
     [step] = [step for step in action["runs"]["steps"] if step.get("id") == "teardown"]
     # https://docs.github.com/en/webhooks/webhook-events-and-payloads?actionType=closed#pull_request
     payload = {} if number is None else {"action": "closed", "number": number, "pull_request": {"number": number, "state": "closed"}}
@@ -80,7 +86,7 @@ def run_as_typed(command: Command, github: GitHub, event: str, number: int | Non
     for name, content in files.items():
         (command.home / name).write_text(content)
     environment = {name: context[value] for name, value in step["env"].items()} | {name: str(command.home / name) for name in files}
-    environment |= {"GITHUB_EVENT_NAME": event, "GITHUB_REPOSITORY": REPOSITORY, "GITHUB_API_URL": github.url}
+    environment |= {"GITHUB_EVENT_NAME": event, "GITHUB_REPOSITORY": github.repository, "GITHUB_API_URL": github.url}
     done = subprocess.run([sys.executable, "-B", ACTION / "teardown.py"], env=environment | command.environment(), cwd=command.home,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=3600, check=False)
     outputs = dict(line.split("=", 1) for line in (command.home / "GITHUB_OUTPUT").read_text().splitlines())

@@ -60,11 +60,12 @@ def test_the_action_passes_its_inputs_to_its_step_and_takes_its_outputs_from_the
 
 
 def test_every_input_of_the_action_reaches_ebb(tmp_path):
-    """A stand-in for `ebb` answers with what it was given. `previews` cannot be set together with `stack`."""
+    """A stand-in for `ebb` answers with what it was given. `test_previews_action.py` has the inputs that do not work with `stack`."""
     stand_in = tmp_path / "ebb"
     stand_in.write_text('#!/bin/sh\necho "{\\"result\\": \\"$* $EBB_EXTERNAL_ID\\"}"\n')
     stand_in.chmod(0o755)
-    inputs = {name: "true" if "default" in one else f"the-{name}" for name, one in DECLARED["inputs"].items() if name != "previews"}
+    inputs = {name: "true" if "default" in one else f"the-{name}" for name, one in DECLARED["inputs"].items()
+              if name not in ("previews", "grace", "delete-everything")}
     files = {"GITHUB_OUTPUT": str(tmp_path / "outputs"), "GITHUB_STEP_SUMMARY": str(tmp_path / "summary")}
     environment = Command(stand_in, NOWHERE, tmp_path).having(EBB_INPUTS=json.dumps(inputs), GITHUB_API_URL=NOWHERE, **files).environment()
     subprocess.run([sys.executable, "-B", ACTION / "teardown.py"], env=environment, check=True)

@@ -16,6 +16,15 @@ inputs:
   dry-run:
     description: Only show what would be deleted.
     default: "false"
+  grace:
+    description: >-
+      With previews, how long the preview of a pull request that is closed but not merged stays whole, as a time such as 3d, or 0.
+      The default is 24h.
+  delete-everything:
+    description: >-
+      With previews, delete all that a preview has made, also its retained data and what failed deployments have left.
+      Needs Ebb's parameter AllowDeleteRetained.
+    default: "false"
   delete-data:
     description: Also delete what is in buckets, repositories and zones.
     default: "false"
@@ -114,5 +123,5 @@ runs:
       env:
         # No input becomes a part of a script.
         EBB_INPUTS: ${{ toJSON(inputs) }}
-        # With previews, the action asks GitHub whether a pull request is closed.
-        GH_TOKEN: ${{ github.token }}
+        # With previews, ebb asks GitHub about pull requests, and comments on them.
+        GITHUB_TOKEN: ${{ github.token }}

@@ -11,7 +11,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent))
 
 from step.command import Ended
 from step.inputs import InputError, Inputs
-from step.previews.job import delete_previews
+from step.previews import delete_previews
 from step.report import report_teardowns
 from step.stacks import tear_down_stacks
 

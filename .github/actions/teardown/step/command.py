@@ -8,7 +8,7 @@ import secrets
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
@@ -24,19 +24,16 @@ class Ended:
     outputs: list[Json]
 
 
-def run(arguments: list[str], inputs: Inputs, *, is_quiet: bool = False) -> Ended:
-    """The progress of ebb is written to the log. That of a quiet command is written only if it fails."""
+def run(arguments: list[str], inputs: Inputs, *, asks_github: bool = False) -> Ended:
+    """The progress of ebb is written to the log. Only a command that asks GitHub gets the job's token."""
     environment = dict(os.environ)
-    # Only the action talks to GitHub.
-    environment.pop("GH_TOKEN", None)
+    if not asks_github:
+        environment.pop("GITHUB_TOKEN", None)
     if external_id := inputs.text("external-id"):
         environment["EBB_EXTERNAL_ID"] = external_id
-    with nullcontext() if is_quiet else _as_plain_text():
-        done = subprocess.run(["ebb", *arguments], env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.PIPE if is_quiet else sys.stdout, encoding="utf-8", errors="replace", check=False)
-    if is_quiet and done.returncode:
-        with _as_plain_text():
-            print(done.stderr)
+    with _as_plain_text():
+        done = subprocess.run(["ebb", *arguments], env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=sys.stdout,
+                              encoding="utf-8", errors="replace", check=False)
     outputs = [json.loads(line) for line in done.stdout.split("\n") if line.startswith("{")]
     if not outputs:
         code = done.returncode or 1

@@ -7,18 +7,14 @@ import json
 import re
 
 # The inputs of action.yml. Python's own library cannot read that file, so a test compares the two.
-NAMES = ("previews", "stack", "stack-region", "if-exists", "dry-run", "delete-data", "delete-retained", "delete-logs", "remove-protection",
-         "lock-wait", "state-bucket", "state-prefix", "app-name", "app-region", "app-account", "role-arn", "external-id")
+NAMES = ("previews", "stack", "stack-region", "if-exists", "dry-run", "grace", "delete-everything", "delete-data", "delete-retained",
+         "delete-logs", "remove-protection", "lock-wait", "state-bucket", "state-prefix", "app-name", "app-region", "app-account", "role-arn",
+         "external-id")
 # Inputs that are flags of ebb with the same name.
-_OPTIONS = ("delete-data", "delete-retained", "delete-logs", "remove-protection")
-_PLACE = ("stack-region", "state-bucket", "state-prefix", "app-name", "app-account", "role-arn")
-_SECONDS_BY_UNITS = {
-    ("", "s", "sec", "secs", "second", "seconds"): 1,
-    ("m", "min", "mins", "minute", "minutes"): 60,
-    ("h", "hr", "hrs", "hour", "hours"): 3600,
-    ("d", "day", "days"): 86400,
-}
-_LONGEST_WAIT = 86400
+_SWITCHES = ("delete-everything", "delete-data", "delete-retained", "delete-logs", "remove-protection", "if-exists")
+_VALUES = ("grace", "lock-wait", "stack-region", "state-bucket", "state-prefix", "app-name", "app-account", "role-arn")
+# A command in backticks, or else the flag of an input.
+_COMMAND_OR_FLAG = re.compile(rf"(`ebb [^`]*`)|(?<![\w-])--({'|'.join(NAMES)})(?![\w-])")
 
 
 class InputError(Exception):
@@ -52,24 +48,16 @@ class Inputs:
             raise InputError(f"The input {name} must be true or false.")
         return value == "true"
 
-    def option_flags(self) -> list[str]:
-        """What Ebb may delete."""
-        return [f"--{name}" for name in _OPTIONS if self.is_on(name)]
+    def flags(self) -> list[str]:
+        """With =, no value can be read as a flag."""
+        values = {name: self.text(name) for name in _VALUES} | {"region": self.text("app-region")}
+        switches = [f"--{name}" for name in _SWITCHES if self.is_on(name)]
+        return ["--json", *(f"--{name}={value}" for name, value in values.items() if value), *switches]
 
-    def place_flags(self) -> list[str]:
-        """Where Ebb and the stacks are. With =, no value can be read as a flag."""
-        values = {name: self.text(name) for name in _PLACE} | {"region": self.text("app-region")}
-        return [f"--{name}={value}" for name, value in values.items() if value]
 
-    def lock_wait_seconds(self) -> float:
-        """Reads `lock-wait` as `ebb` reads its flag, for a wait that the action does itself."""
-        written = re.fullmatch(r"([0-9]+(?:\.[0-9]+)?)\s*([A-Za-z]*)", self.text("lock-wait") or "0")
-        # ebb refuses M, which could mean months.
-        if written and written[2] != "M":
-            for units, seconds in _SECONDS_BY_UNITS.items():
-                if written[2].lower() in units and float(written[1]) * seconds <= _LONGEST_WAIT:
-                    return float(written[1]) * seconds
-        raise InputError("The input lock-wait must be a time of at most one day, such as 90s, 30min or 1.5h.")
+def with_input_names(message: str) -> str:
+    """Writes `lock-wait` for `--lock-wait`. A command in the message stays as it is, so that it can be pasted."""
+    return _COMMAND_OR_FLAG.sub(lambda found: found[1] or found[2], message)
 
 
 def _suggestion(unknown: str) -> str:

@@ -34,10 +34,10 @@ def write_outputs(result: str, code: int, entries: list[Json]) -> None:
     _append("GITHUB_OUTPUT", f"result={result}\nexit-code={code}\njson={json.dumps(entries)}\n")
 
 
-def summary(output: Json, title: str = "") -> str:
-    """HTML for one teardown or sweep. GitHub reads no Markdown inside of HTML that has no empty line."""
+def summary(output: Json) -> str:
+    """HTML for one teardown. GitHub reads no Markdown inside of HTML that has no empty line."""
     view = output.get("view") or _plain_view(output)
-    title = title or ": ".join(filter(None, (output.get("stack"), view["headline"])))
+    title = ": ".join(filter(None, (output.get("stack"), view["headline"])))
     lines = [f"<h3>{text(title)}</h3>"]
     if view["message"]:
         lines.append(f"<p>{text(view['message'])}</p>")
@@ -50,10 +50,19 @@ def summary(output: Json, title: str = "") -> str:
     lines += [f"<p>Warning: {text(warning)}</p>" for warning in view.get("warnings", [])]
     if output.get("exitCode") and view.get("nextStep"):
         lines.append(f"<p>{text(view['nextStep'])}</p>")
-    lines += [f"<p>{text(one['effect'])}<br><code>{text(one['command'])}</code></p>" for one in view["commands"]]
-    if (url := (output.get("report") or {}).get("url", "")).startswith("https://"):
-        lines.append(f'<p><a href="{text(url)}">Report</a></p>')
+    lines += map(command_html, view["commands"])
+    if link := report_html((output.get("report") or {}).get("url", "")):
+        lines.append(link)
     return "\n".join(lines) + "\n\n"
+
+
+def command_html(command: Json) -> str:
+    return f"<p>{text(command['effect'])}<br><code>{text(command['command'])}</code></p>"
+
+
+def report_html(url: str) -> str:
+    """Empty unless a browser can open the report."""
+    return f'<p><a href="{text(url)}">Report</a></p>' if url.startswith("https://") else ""
 
 
 def _plain_view(output: Json) -> Json:

@@ -12,6 +12,9 @@ def tear_down_stacks(inputs: Inputs) -> int:
     stacks = inputs.text("stack").split()
     if not stacks:
         raise InputError("The input stack is empty. Set it to the name of a stack, or set previews to a pattern such as Shop-pr-{number}-*.")
+    for name, is_set in (("grace", bool(inputs.text("grace"))), ("delete-everything", inputs.is_on("delete-everything"))):
+        if is_set:
+            raise InputError(f"The input {name} works only with previews, because it depends on a pull request. Remove it, or set previews.")
     ended = run(_command(stacks, inputs), inputs)
     outputs = _in_given_order(ended.outputs, stacks) if inputs.is_on("dry-run") else ended.outputs
     report_teardowns(Ended(ended.code, outputs))
@@ -19,14 +22,9 @@ def tear_down_stacks(inputs: Inputs) -> int:
 
 
 def _command(stacks: list[str], inputs: Inputs) -> list[str]:
-    flags = ["--json", *inputs.option_flags(), *inputs.place_flags()]
-    if inputs.is_on("if-exists"):
-        flags.append("--if-exists")
-    if lock_wait := inputs.text("lock-wait"):
-        flags.append(f"--lock-wait={lock_wait}")
     verb = ["plan"] if inputs.is_on("dry-run") else ["destroy", "--yes"]
     # After --, no name can be read as a flag.
-    return [*verb, *flags, "--", *stacks]
+    return [*verb, *inputs.flags(), "--", *stacks]
 
 
 def _in_given_order(outputs: list[Json], stacks: list[str]) -> list[Json]:
