@@ -75,7 +75,7 @@ class GitHub:
                 self.end_headers()
                 self.wfile.write(content)
 
-            do_GET = do_POST = do_PATCH = answer  # noqa: N815
+            do_GET = do_POST = do_PATCH = answer
 
             def log_message(self, *arguments: object) -> None:
                 pass
@@ -91,8 +91,9 @@ class GitHub:
 
     def token(self, permissions: dict[str, str]) -> str:
         """The token of a job with these `permissions`."""
-        token = f"ghs_{len(self._permissions):036}"
-        self._permissions[token] = permissions
+        with self._lock:
+            token = f"ghs_{len(self._permissions):036}"
+            self._permissions[token] = permissions
         return token
 
     def variables(self) -> dict[str, str]:

@@ -1,4 +1,7 @@
-"""The Action deletes the previews of closed pull requests. GitHub is a stand-in, and the functions have only their roles' rights."""
+"""The Action deletes the previews of closed pull requests, here without a grace.
+
+GitHub is a stand-in, and the functions have only their roles' rights.
+"""
 
 from __future__ import annotations
 
@@ -10,11 +13,10 @@ import pytest
 
 import recorded_history
 from app import REGION, STATE_BUCKET, App
-from emulator import Emulator, seed
+from emulator import Emulator, seed, until
 from far_platform import add_other_account
-from github_api import GitHub
-from github_workflow import run_job
 from other_account import OTHER, TARGET
+from preview_team import exist, new_team
 from reference_preview import days_ago, deploy_platform, deploy_preview
 from reference_preview.contents import RETAINED
 from several_runs import lock
@@ -32,38 +34,10 @@ def app():
         yield app
 
 
-class Team:
-    """A repository, with an app whose name no other test has."""
-
-    def __init__(self, app, github, folder, name):
-        self.app, self.github, self._folder, self.name = app, github, folder, name
-
-    def pull(self, number, closed_days_ago=None):
-        self.github.open(number, datetime.now(UTC) - timedelta(days=10))
-        if closed_days_ago is not None:
-            self.github.close(number, datetime.now(UTC) - timedelta(days=closed_days_ago))
-
-    def deploy(self, suffix, region=REGION, days=2):
-        stack = seed.StackBuilder(self.app.emulator, f"{self.name}-pr-{suffix}", region)
-        seed.parameter(stack, "Setting")
-        stack.write(lastModified=days_ago(days))
-        return stack
-
-    def run(self, event, number=None, **inputs):
-        patterns = f"{self.name}-pr-{{number}} {self.name}-pr-{{number}}-*"
-        job = run_job(self.app, self._folder, self.github, event, number, **{"previews": patterns, **inputs})
-        print(job.log, job.summary)
-        return job
-
-
 @pytest.fixture
 def team(app, tmp_path, name):
-    with GitHub() as github:
-        yield Team(app, github, tmp_path, name("Shop"))
-
-
-def exist(*stacks):
-    return [stack.survivors() != [] for stack in stacks]
+    with new_team(app, tmp_path, name("Shop"), grace="0") as team:
+        yield team
 
 
 def test_a_close_deletes_its_preview_in_all_regions_and_no_other(team):
@@ -89,9 +63,12 @@ def test_a_night_deletes_only_what_github_calls_closed_and_fails_after_the_other
     for number, closed_days_ago in ((2, 1), (3, None), (4, 1), (5, 2.3)):
         team.pull(number, closed_days_ago)
     team.github.is_down = True
-    assert set(team.run("schedule").outcomes.values()) == {"failed"} and exist(closed) == [True]
+    outage = team.run("schedule")
+    assert set(outage.outcomes.values()) == {"failed"} and exist(closed) == [True] and len(outage.annotations("error")) == 1
 
     team.github.is_down = False
+    team.github.fail_next(502)
+    team.github.fail_next(403, retry_after=1)
     job = team.run("schedule")
     assert (job.code, job.outcomes) == (1, {1: "failed", 2: "deleted", 3: "open", 4: "doubtful", 5: "doubtful"})
     assert exist(unknown, closed, still_open, foreign, wanted) == [True, False, True, True, True]
@@ -103,11 +80,12 @@ def test_a_pull_request_that_is_reopened_during_the_night_loses_nothing(team):
     first, second = team.deploy("1-Api"), team.deploy("2-Api")
     team.pull(1, closed_days_ago=1)
     team.pull(2, closed_days_ago=1)
-    with ThreadPoolExecutor() as pool, team.app.hold_delete(first, "Setting") as delete:
+    first_step = {"service": "lambda", "action": "Invoke", "agent": "strict", "match": ["pull-requests", second.name]}
+    with ThreadPoolExecutor() as pool, team.app.emulator.hold(**first_step) as sweep:
         job = pool.submit(team.run, "workflow_dispatch")
-        delete.wait()
-        team.github.reopen(2)
-    assert (job.result().code, job.result().outcomes, exist(first, second)) == (0, {1: "deleted", 2: "open"}, [False, True])
+        sweep.wait()
+        team.reopen_during(job, 2, second)
+    assert (job.result().code, job.result().outcomes, exist(first, second)) == (0, {1: "deleted", 2: "reopened"}, [False, True])
 
 
 def test_a_reopening_during_the_teardown_is_reported(team):
@@ -173,17 +151,16 @@ def test_a_close_waits_for_the_lock_and_then_lists_and_asks_again(team, is_reope
     release = lock(team.app, api)
     reads = {"service": "s3", "action": "GetObject", "match": f"{api.name}/{REGION}/lock.json"}
     with ThreadPoolExecutor() as pool:
-        # The second list finds the lock, so the job is waiting at the third.
-        with team.app.emulator.hold(**reads, skip=2) as third_list:
+        # The first list finds the lock, so the job is waiting at the second.
+        with team.app.emulator.hold(**reads, skip=1) as second_list:
             job = pool.submit(team.run, "pull_request", 42)
-            third_list.wait()
-            # It is a few seconds too young for a sweep.
-            web = team.deploy("42-Web", days=62 / 86400)
+            second_list.wait()
+            web = team.deploy("42-Web", days=0)
             if is_reopened:
                 team.github.reopen(42)
-            fourth_list = team.app.emulator.hold(**reads)
-        with fourth_list:
-            fourth_list.wait()
+            third_list = team.app.emulator.hold(**reads)
+        with third_list:
+            until(lambda: third_list.calls() or job.done())
             release()
     assert (job.result().code, job.result().outcomes) == (0, {42: "open" if is_reopened else "deleted"})
     assert exist(data, api, web) == [is_reopened] * 3
@@ -294,7 +271,7 @@ def test_the_other_inputs_reach_the_sweep_of_another_account(team):
     request = team.app.emulator.describe(job.previews[42]["execution"])["input"]
     request = json.loads(request) if isinstance(request, str) else request
     assert request["select"]["stacks"] == sorted(there.stacks) and request["select"]["regions"] == [REGION]
-    assert request["deleteData"] and request["deleteLogs"] and "lockWait" not in request
+    assert request["deleteData"] and request["deleteLogs"] and "lockWait" not in request and "olderThan" not in request["select"]
 
 
 def test_a_pattern_that_fits_no_stack_warns_and_a_list_that_fails_fails_the_job(team):

@@ -1,0 +1,105 @@
+"""With `delete-everything`, a merged preview leaves nothing but what someone has protected, or what is not provably its own."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+
+import pytest
+
+from app import App
+from emulator import Emulator, seed
+from emulator.backdating import backdated
+from preview_team import exist, new_team
+from recorded_history import replay
+from reference_preview import days_ago, deploy_platform, deploy_preview
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        emulator.cloudcontrol_seconds(0)
+        app = App.with_its_own_rights(emulator, AllowDeleteRetained="Shop*")
+        deploy_platform(emulator, days_ago(30))
+        yield app
+
+
+@pytest.fixture
+def team(app, tmp_path, name):
+    with merged_team(app, tmp_path, name("Shop")) as team:
+        yield team
+
+
+@contextmanager
+def merged_team(app, folder, name):
+    with new_team(app, folder, name, delete_data="false", delete_everything="true") as team:
+        team.pull(42, closed_days_ago=0, is_merged=True)
+        yield team
+
+
+def with_retained_tables(team, suffix, *tables, days=2, protected=False):
+    stack = seed.StackBuilder(team.app.emulator, f"{team.name}-pr-{suffix}")
+    with backdated(stack.client("dynamodb"), days_ago(days)):
+        for table in tables:
+            seed.table(stack, table, protected=protected, deletionPolicy="Retain")
+    stack.write(lastModified=days_ago(days))
+    return stack
+
+
+def tables_of(team):
+    return [table for table in team.app.emulator.client("dynamodb").list_tables()["TableNames"] if table.startswith(f"{team.name}-")]
+
+
+def test_the_reference_preview_leaves_nothing(team):
+    preview = deploy_preview(team.app.emulator, f"{team.name}-pr-42", days_ago(2))
+    protected = with_retained_tables(team, "42-Ledger", "Entries", protected=True)
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes, preview.contents.left(), exist(protected)) == (0, {42: "deleted"}, set(), [False])
+    assert "Orders" in job.summary and job.annotations("warning") == []
+
+
+def test_a_renamed_table_and_what_a_cancelled_first_deployment_has_made_go_too(team):
+    # The recorded states have the date of their recording.
+    team.pull(42, closed_days_ago=0, is_merged=True, opened_days_ago=20 * 365)
+    (key,) = replay(team.app, "renamed", f"{team.name}-pr-42-Data")
+    replay(team.app, "first-cancelled-no-flags", f"{team.name}-pr-42-Jobs")
+    # Its lock would last for half an hour.
+    assert team.ebb("unlock", f"{team.name}-pr-42-Jobs", "--yes").code == 0 and len(tables_of(team)) == 3
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes, tables_of(team)) == (0, {42: "deleted"}, [])
+    assert team.app.emulator.client("sqs").list_queues(QueueNamePrefix=f"{team.name}-").get("QueueUrls", []) == []
+    assert team.app.emulator.client("kms").describe_key(KeyId=key)["KeyMetadata"]["KeyState"] == "PendingDeletion"
+
+
+def test_a_night_takes_the_leftovers_of_a_stack_that_is_gone_but_neither_saved_ones_nor_those_of_an_older_42(team):
+    own, older = with_retained_tables(team, "42-Data", "Orders", "Saved"), with_retained_tables(team, "42-Blog", "Posts", days=20)
+    assert team.ebb("save", own.name, "Saved").code == 0
+    assert team.ebb("destroy", own.name, older.name, "--yes").code == 0 and len(tables_of(team)) == 3
+    assert list(team.run("schedule").outcomes) == [42]
+    assert (own.survivors(), older.survivors()) == (["Saved"], ["Posts"])
+
+
+def test_a_saving_outlasts_the_close_and_termination_protection_needs_its_own_input(team):
+    data, api = with_retained_tables(team, "42-Data", "Orders", "Saved"), team.deploy("42-Api")
+    api.write(lastModified=days_ago(2), terminationProtection=True)
+    assert team.ebb("save", data.name, "Saved").code == 0
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes, exist(api)) == (1, {42: "failed"}, [True]) and "remove-protection" in job.annotations("error")[0]
+    job = team.run("pull_request", 42, remove_protection="true")
+    assert (job.code, exist(api), data.survivors()) == (0, [False], ["Saved"])
+
+
+def test_it_needs_allow_delete_retained(app, tmp_path, name):
+    with merged_team(app, tmp_path, name("Blog")) as team:
+        stack = with_retained_tables(team, "42-Data", "Posts")
+        job = team.run("pull_request", 42)
+    assert job.code != 0 and "AllowDeleteRetained" in job.annotations("error")[0]
+    assert exist(stack) == [True] and app.state(stack.name)
+
+
+def test_deny_options_refuses_it_for_an_option_that_this_preview_does_not_even_need(tmp_path):
+    with Emulator() as emulator:
+        app = App.deployed(emulator, AllowDeleteRetained="Shop*", DenyOptions="confirmResources")
+        with merged_team(app, tmp_path, "Shop") as team:
+            stack = team.deploy("42-Api")
+            job = team.run("pull_request", 42)
+        assert job.code != 0 and "DenyOptions" in job.annotations("error")[0] and exist(stack) == [True]
