@@ -159,9 +159,9 @@ model: wrapper ## model-check the lock: every order of what two runs, a keeper, 
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
-bench: wrapper setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history, commands, keys, largest, night, trips, trips-empty or trips-previews>
+bench: wrapper setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history, commands, keys, largest, night, previews, trips, trips-empty or trips-previews>
 	@cargo build $(OPTIMISED) --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) ebb bench bare)
-	@$(if $(filter-out commands keys largest night trips trips-%,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out commands keys largest night trips trips-%,$(ONLY)))
+	@$(if $(filter-out commands keys largest night previews trips trips-%,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out commands keys largest night previews trips trips-%,$(ONLY)))
 	@$(if $(ONLY),,$(PY) tests/start "$(BUILT)")
 	@$(if $(ONLY),,$(PY) tests/overhead "$(BUILT)")
 	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PY) tests/overhead/beside_cdkd.py "$(BUILT)"))
@@ -169,6 +169,7 @@ bench: wrapper setup ## measure duration of teardowns, planner time, S3 requests
 	@$(if $(filter keys,$(or $(ONLY),keys)),$(PY) tests/overhead/keys.py "$(BUILT)")
 	@$(if $(filter largest,$(ONLY)),cargo build --quiet --release --package ebb-planner && $(PY) tests/overhead/largest.py "$(BUILT)" "$(CARGO_TARGET_DIR)/release/planner")
 	@$(if $(filter night,$(or $(ONLY),night)),CDKD="$(CDKD)" $(PY) tests/overhead/night.py "$(BUILT)")
+	@$(if $(filter previews,$(ONLY)),CDKD="$(CDKD)" $(PY) tests/overhead/pull_requests.py "$(BUILT)")
 	@$(if $(filter trips trips-%,$(or $(ONLY),trips)),$(PY) tests/overhead/trips.py "$(BUILT)" $(patsubst trips-%,%,$(filter trips-%,$(ONLY))))
 
 RELEASED = $(CARGO_TARGET_DIR)/unchanged/$(shell uname -m)-unknown-linux-gnu/dist

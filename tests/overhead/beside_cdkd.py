@@ -31,12 +31,12 @@ STATE_VERSION = 8
 STACKS = {10: stacks.services, 80: stacks.services, 200: stacks.independent}
 
 
-def cdkd_destroy(cdkd: list[str], emulator: Emulator, names: list[str]) -> subprocess.CompletedProcess[str]:
+def cdkd_destroy(cdkd: list[str], emulator: Emulator, names: list[str], yes: str = "--force") -> subprocess.CompletedProcess[str]:
     """Runs `cdkd destroy` without a CDK app, so that it reaches nothing but the emulator."""
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("AWS_", "CDKD_")) and "proxy" not in name.lower()}
     isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}
     with tempfile.TemporaryDirectory() as empty:
-        return subprocess.run([*cdkd, "destroy", *names, "--force"], cwd=empty, env=inherited | isolated | emulator.environment(),
+        return subprocess.run([*cdkd, "destroy", *names, yes], cwd=empty, env=inherited | isolated | emulator.environment(),
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False)
 
 

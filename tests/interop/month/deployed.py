@@ -29,7 +29,8 @@ class Deployed:
         self._own = re.compile(rf"{name}(?![0-9])", re.IGNORECASE)
         self._checks: dict[str, Callable[[], object]] = {}
         self.retained: set[str] = set()
-        self.regions: set[str] = set()
+        # A first deployment that has failed can leave no state.
+        self.regions = {account.region}
         self.stacks: set[str] = set()
         for key in account.keys(f"cdkd/{name}"):
             if key.endswith("/state.json") and self._own.search(key):

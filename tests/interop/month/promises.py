@@ -9,31 +9,48 @@ from .deployed import Deployed
 
 
 class Watched:
-    """A preview is whole until a job or the backstop has to delete it. Then only its retained data is left, until `tidy` has to delete that."""
+    """A preview is whole until a job or the backstop has to delete it.
+
+    A job leaves only what someone has saved. The backstop leaves the retained data, until `tidy` has to delete that.
+    """
 
     def __init__(self, name: str, deployed: Deployed, pushed: datetime) -> None:
         self.name, self.deployed, self.pushed = name, deployed, pushed
-        self.is_closed = False
+        # The merge, or the end of the grace. None while its pull request is open.
+        self.due: datetime | None = None
+        self.has_label = False
         self.kept_until: datetime | None = None
+        # The name of the construct whose data someone has saved.
+        self.saved: str | None = None
         self.deleted: datetime | None = None
-        self.is_tidied = False
-        require(deployed.retained, f"cdkd must have recorded retained data of {name}", sorted(deployed.everything))
+        self.is_cleared = False
 
     def note_good_job(self, now: datetime) -> None:
         """A job has run for this preview, and GitHub could answer."""
-        if self.is_closed and not self.deleted and not (self.kept_until and now < self.kept_until):
+        is_kept = self.has_label or (self.kept_until and now < self.kept_until)
+        if self.due and self.due <= now and not self.deleted and not is_kept:
             self.deleted = now
+            self._require_cleared("the job")
 
-    def is_due(self, started: datetime, age: timedelta) -> bool:
+    def is_forgotten(self, started: datetime, age: timedelta) -> bool:
         return not self.deleted and started - self.pushed > age
 
     def note_tidy(self, started: datetime, age: timedelta) -> None:
-        if self.deleted and not self.is_tidied and started - self.deleted > age:
-            require(not (traces := self.deployed.traces()), f"tidy must leave nothing of {self.name}", traces)
-            self.is_tidied = True
+        if self.deleted and not self.is_cleared and started - self.deleted > age:
+            self._require_cleared("tidy")
 
     def judge(self) -> None:
-        expected = set() if self.is_tidied else self.deployed.retained if self.deleted else self.deployed.everything
+        expected = self.deployed.retained if self.deleted else self.deployed.everything
+        if self.is_cleared:
+            expected = set(filter(self._is_saved, expected))
         left = self.deployed.left()
         require(not expected - left, f"{self.name} has lost", sorted(expected - left))
         require(not left - expected, f"{self.name} must be gone, but still has", sorted(left - expected))
+
+    def _require_cleared(self, by: str) -> None:
+        traces = [trace for trace in self.deployed.traces() if not self._is_saved(trace)]
+        require(not traces, f"{by} must leave nothing of {self.name}", traces)
+        self.is_cleared = True
+
+    def _is_saved(self, name: str) -> bool:
+        return self.saved is not None and self.saved in name

@@ -1,4 +1,4 @@
-// The previews of the month, in three shapes that public repositories have. Each keeps CDK's default removal policies.
+// The previews of the month, in shapes that public repositories have. Each keeps CDK's default removal policies.
 // `node shop.js '{"<folder>": {"name": "Shop-pr-4", "shape": "one", "revision": 1}}'` writes a cloud assembly into each folder.
 const cdk = require('aws-cdk-lib');
 const flags = require('aws-cdk-lib/recommended-feature-flags.json');
@@ -13,13 +13,17 @@ function addFunction(stack, environment) {
   return new lambda.Function(stack, 'Handler', { runtime: lambda.Runtime.PYTHON_3_12, handler: 'index.handler', code, environment });
 }
 
+function oneStack(app, name, table, properties = {}) {
+  const stack = new cdk.Stack(app, name);
+  const orders = new dynamodb.Table(stack, table, { partitionKey, ...properties });
+  const uploads = new s3.Bucket(stack, 'Uploads');
+  orders.grantReadWriteData(addFunction(stack, { TABLE: orders.tableName, BUCKET: uploads.bucketName }));
+}
+
 const shapes = {
-  one(app, name) {
-    const stack = new cdk.Stack(app, name);
-    const orders = new dynamodb.Table(stack, 'Orders', { partitionKey });
-    const uploads = new s3.Bucket(stack, 'Uploads');
-    orders.grantReadWriteData(addFunction(stack, { TABLE: orders.tableName, BUCKET: uploads.bucketName }));
-  },
+  one: (app, name) => oneStack(app, name, 'Orders'),
+  renamed: (app, name) => oneStack(app, name, app.node.getContext('revision') === 1 ? 'Orders' : 'Purchases'),
+  protected: (app, name) => oneStack(app, name, 'Orders', { deletionProtection: true }),
 
   // References tie web to api, and api to data. Nothing ties admin to them.
   jobs(app, name) {

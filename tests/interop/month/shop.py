@@ -20,7 +20,7 @@ _JOBS = ("data", "api", "web", "admin")
 class Preview:
     # The number of its pull request, or a word if it has none.
     number: int | str
-    shape: Literal["one", "jobs", "regions"]
+    shape: Literal["one", "renamed", "protected", "jobs", "regions"]
 
     @property
     def has_pull_request(self) -> bool:
