@@ -165,7 +165,7 @@ codes! {
     /// imported inline policy, and to what a failed deployment or a replacement has left.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
     /// Ebb cannot prove that a deployment of the preview has made the leftover, so `delete-everything` leaves it.
-    UnprovenOrigin,
+    UnprovenOrigin => "Look at it in AWS. If no one needs it, delete it as any other leftover. To retain it, dismiss it",
     /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
