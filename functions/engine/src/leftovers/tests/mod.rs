@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::link::{resource_link, snapshot_link};
 use super::*;
 use crate::log_groups::made_by_aws::{LogFate, LogGroup};
+use crate::marks::holder::Holder;
 use crate::{Graph, Node, RunRecord, Status, migrate, waves};
 
 mod later_lives;
@@ -307,4 +308,13 @@ fn the_log_group_of_a_function_blocks_todays_cdkd_only_if_the_function_has_a_fix
         let resources = json!({"ApiF70053CD": row("AWS::Lambda::Function", name, "Delete", properties), "Logs": group});
         assert_eq!(name_warning(&ended(run("1"), &json!({"version": 13, "resources": resources}))).is_some(), blocks, "{name}");
     }
+}
+
+#[test]
+fn each_save_of_a_leftover_is_a_new_choice() {
+    let mut list = List::default();
+    list.apply(&table("1", "Retain", json!([])), DAY);
+    let digest = |run_id| Holder::digest_of_choices(&[Holder::saved_leftover(&run(run_id), &list.entries[0])]).unwrap();
+    assert_eq!(digest("2"), digest("2"));
+    assert_ne!(digest("2"), digest("3"));
 }

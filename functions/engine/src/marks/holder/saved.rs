@@ -34,7 +34,7 @@ impl Holder {
 
     /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
-        // With the new run ID, each save writes the mark again, and so covers a table that someone has restored since the last one.
+        // With the new run ID, each save writes the mark again. A restore script then sees that the saving is not its own any more.
         Holder {
             kind: HolderKind::Request,
             why: SAVED.to_owned(),
