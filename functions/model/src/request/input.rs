@@ -13,6 +13,9 @@ use crate::json::members::Members;
 use crate::text::nearest::nearest;
 use crate::{Result, RunError, RunResult, text};
 
+/// Only `ebb previews delete` sets these, so no message offers them.
+const PRIVATE_FIELDS: [&str; 2] = [MadeWithin::FIELD, "closed"];
+
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
 
@@ -175,7 +178,7 @@ impl Object<'_, '_> {
             return Err(InputProblem::Name(text::escaped(twice), "is given twice".to_owned()));
         }
         let Some(unknown) = self.members.entries.keys().find(|name| !self.known.contains(&name.as_str())) else { return Ok(()) };
-        let documented = Vec::from_iter(self.known.iter().copied().filter(|name| *name != MadeWithin::FIELD));
+        let documented = Vec::from_iter(self.known.iter().copied().filter(|name| !PRIVATE_FIELDS.contains(name)));
         let hint = match nearest(unknown, documented.iter().copied()).first() {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("the fields are {}", documented.join(", ")),

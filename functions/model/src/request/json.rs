@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use super::context::RequestContext;
-use super::{OnlyLeftovers, Options, Request, is_of_leftovers};
+use super::{MadeWithin, OnlyLeftovers, Options, Request, is_of_leftovers};
 use crate::json::texts;
 use crate::{RequestOption, Target};
 
@@ -94,7 +94,8 @@ fn readable_options(input: &Value) -> Options {
     if is_of_leftovers(input) {
         options.only_leftovers.get_or_insert(OnlyLeftovers::All);
     }
-    options
+    options.made_within = field(input, MadeWithin::FIELD);
+    options.for_a_person()
 }
 
 /// For `#[serde(with)]`: a request inside a message between Ebb's programs.

@@ -78,6 +78,15 @@ impl Options {
         )
     }
 
+    /// Returns the options that advice may repeat. No person sets `madeWithin`, and without that limit `deleteRetained` would also
+    /// take the leftovers that are not the preview's.
+    pub fn for_a_person(self) -> Options {
+        match self.made_within {
+            Some(_) => Options { only_leftovers: self.only_leftovers, ..Options::default() },
+            None => self,
+        }
+    }
+
     /// Switches an option on. It ignores one that takes a value.
     pub fn switch_on(&mut self, option: RequestOption) {
         match option {

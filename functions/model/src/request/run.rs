@@ -188,15 +188,15 @@ impl Run {
         (fits && !new.is_empty() && self.may_offer(field)).then(|| Choice::new(effect, field, all))
     }
 
-    /// Returns the request for what the run does, without its `confirm`, its plans and its context. Nor has it `madeWithin`,
-    /// which no person sets.
+    /// Returns the request for what the run does, without its `confirm`, its plans and its context. It has the options
+    /// [`Options::for_a_person`].
     pub fn request(&self) -> Request {
         Request {
             region: Some(self.region.clone()),
             bucket: Some(self.bucket.clone()),
             prefix: Some(self.prefix.clone()),
             target: self.target.clone(),
-            options: Options { made_within: None, ..self.options.clone() },
+            options: self.options.clone().for_a_person(),
             retain_resources: self.retain_resources.clone(),
             confirm_resources: self.confirm_resources.clone(),
             goes_with: self.goes_with.clone(),
@@ -207,7 +207,7 @@ impl Run {
     /// Returns the run of the same request with this choice.
     pub fn with_choice(&self, choice: &Choice) -> Run {
         let Request { region, options, retain_resources, confirm_resources, goes_with, .. } = self.request().with_choice(choice);
-        let options = Options { made_within: self.options.made_within, ..options };
+        let options = if self.options.made_within.is_some() { self.options.clone() } else { options };
         Run { region: region.unwrap_or_default(), options, retain_resources, confirm_resources, goes_with, ..self.clone() }
     }
 

@@ -310,3 +310,14 @@ fn only_leftovers_is_a_boolean_or_a_time_and_never_null() {
         assert!(parse(wrong).unwrap_err().message.starts_with("`onlyLeftovers` must be true, or a time"), "{wrong}");
     }
 }
+
+#[test]
+fn advice_after_a_run_with_dates_does_not_delete_more_than_that_run() {
+    let mut input = json!({"stack": "S", "confirm": "S", "onlyLeftovers": true, "deleteData": true, "deleteRetained": true});
+    assert!(Request::from_json(&input).options.delete_retained);
+    input["madeWithin"] = json!({"from": 1, "until": 2});
+    let run = crate::Run { options: Request::parse(&input.to_string()).unwrap().options, ..Default::default() };
+    for advised in [Request::from_json(&input), run.request()] {
+        assert_eq!(advised.options.in_use(), [crate::RequestOption::OnlyLeftovers]);
+    }
+}

@@ -15,6 +15,7 @@ pub fn after(ebb: &Ebb, request: &Request, output: &RunOutput) -> Vec<NextComman
 /// But a delete of leftovers would do nothing without `deleteRetained`, so it has that.
 pub fn for_others(request: &Request) -> Request {
     let mut request = Request { confirm_resources: Vec::new(), goes_with: Vec::new(), ..request.clone() };
+    request.options = request.options.for_a_person();
     request.options.delete_retained &= request.is_of_leftovers();
     request
 }

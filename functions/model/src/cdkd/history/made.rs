@@ -5,7 +5,7 @@
 //! | --- | --- |
 //! | its create | That deployment has made it, unless AWS dates it earlier: cdkd's create also takes over what exists. |
 //! | an update that gave its logical ID another physical ID | That deployment has made it, if AWS dates it within the deployment. |
-//! | neither, and cdkd has deleted old events | A deployment may have made it, if AWS dates it before the oldest events. |
+//! | neither, and cdkd has deleted old events | A deployment has made it, if it is named after the stack and AWS dates it before the oldest events. |
 //! | neither, and no event is missing | No deployment has made it. |
 //!
 //! All times are by the clock of S3, because that of the computer that ran cdkd can be wrong.
@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{CLOCKS_DIFFER, Name, PastRun, Place};
 use crate::request::MadeWithin;
-use crate::{Millis, Row};
+use crate::{Millis, Row, root_of};
 
 /// cdkd deletes the events of all runs but the last so many.
 const STORED_RUNS: usize = 20;
@@ -78,6 +78,8 @@ pub(super) struct Creates {
     imported: BTreeSet<Name>,
     /// What holds for a resource whose create may be among the deleted events.
     before_events: Option<Made>,
+    /// The name of the outermost stack, in lower case.
+    stack: String,
 }
 
 impl Creates {
@@ -87,6 +89,7 @@ impl Creates {
         let Some(last) = runs.iter().rfind(|run| run.is_deployment()) else { return creates };
         let last_deployed_at = last.first_event_at();
         if runs.len() >= STORED_RUNS {
+            creates.stack = last.lines.first().map(|line| root_of(&line.stack_name).to_lowercase()).unwrap_or_default();
             let before = runs[0].first_event_at();
             creates.before_events = Some(Made { after: 0, before, is_create_seen: false, last_deployed_at });
         }
@@ -132,7 +135,12 @@ impl Creates {
     /// Returns when a deployment has made a resource that has left its state, or `None` if nothing shows that one has.
     pub(super) fn for_unrecorded(&self, row: &Row) -> Option<Made> {
         let name = Name::from_row(row).filter(|name| !self.imported.contains(name))?;
-        self.by_name.get(&name).map(|create| create.made).or(self.before_events)
+        if let Some(create) = self.by_name.get(&name) {
+            return Some(create.made);
+        }
+        // cdkd names a resource after its stack. One with another name may have been imported in a run whose events are gone.
+        let has_name_of_stack = row.physical_id.as_ref()?.to_lowercase().contains(&format!("{}-", self.stack));
+        if has_name_of_stack && !self.stack.is_empty() { self.before_events } else { None }
     }
 
     /// Says whether a cancelled deployment has made the resource, and no state can have recorded it. `has_versions` says that the
@@ -145,6 +153,7 @@ impl Creates {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cdkd::state::bare_row;
 
     const WITHIN: MadeWithin = MadeWithin { from: 100_000, until: 900_000 };
 
@@ -161,6 +170,16 @@ mod tests {
             let dates = [None, Some(99_999), Some(150_000), Some(250_000), Some(350_000)];
             assert_eq!(dates.map(|at| made.agrees_with(at, WITHIN)), expected, "{made:?}");
         }
+    }
+
+    #[test]
+    fn after_cdkd_has_deleted_events_only_a_resource_with_the_name_of_its_stack_can_be_proven() {
+        let forgotten = Made { after: 0, before: 300_000, is_create_seen: false, last_deployed_at: 400_000 };
+        let creates = Creates { before_events: Some(forgotten), stack: "shop-pr-4".to_owned(), ..Creates::default() };
+        let table = |name: &str| Row { physical_id: Some(name.to_owned()), ..bare_row("Orders", "AWS::DynamoDB::Table", "") };
+        let found =
+            ["Shop-pr-4-OrdersA9B65338", "Shop-pr-42-OrdersA9B65338", "orders"].map(|name| creates.for_unrecorded(&table(name)));
+        assert_eq!(found, [Some(forgotten), None, None]);
     }
 
     #[test]
