@@ -127,6 +127,8 @@ pub(super) fn arn_of(r: &Resource, cx: &Cx<'_>) -> Option<String> {
         | "AWS::ServiceDiscovery::PrivateDnsNamespace"
         | "AWS::ServiceDiscovery::PublicDnsNamespace" => made("servicediscovery", "namespace/"),
         "AWS::ServiceDiscovery::Service" => made("servicediscovery", "service/"),
+        // The ID of a queue is its URL, which ends with its name.
+        "AWS::SQS::Queue" if id.contains("://") => Some(arn_in(cx, "sqs", id.rsplit('/').next()?)),
         "AWS::StepFunctions::StateMachine" => made("states", "stateMachine:"),
         _ => {
             let arns = r.attributes.get("Arn").into_iter().chain(r.attributes.values()).filter_map(Value::as_str);
