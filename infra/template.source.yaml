@@ -482,6 +482,15 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement: [*ReadSchedules]
+        # The query function sends the mail about a closed preview that needs attention.
+        - PolicyName: send-mails
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: SendMails
+                Effect: Allow
+                Action: states:StartExecution
+                Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-notify"
         - PolicyName: list-executions
           PolicyDocument:
             Version: "2012-10-17"

@@ -2028,6 +2028,15 @@ Resources:
             - scheduler:ListSchedules
             - scheduler:GetSchedule
             Resource: '*'
+      - PolicyName: send-mails
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: SendMails
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-notify
       - PolicyName: list-executions
         PolicyDocument:
           Version: '2012-10-17'

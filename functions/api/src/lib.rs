@@ -11,6 +11,7 @@
 //! | `query` | the questions of the command `ebb` |
 //! | `list`, `history`, `progress` | the stacks, the runs, and how far a run is |
 //! | `keeps`, `saving`, `lock`, `leftovers` | the requests that keep, save, unlock and dismiss |
+//! | `previews` | the previews of pull requests, and what GitHub has said about them |
 //! | `schedule` | the schedules that start Ebb |
 
 pub mod answer;
@@ -23,6 +24,7 @@ pub mod lock;
 pub mod objection;
 pub mod outcome;
 pub mod payload;
+pub mod previews;
 pub mod progress;
 pub mod protocol;
 pub mod query;

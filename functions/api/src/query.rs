@@ -52,6 +52,10 @@ pub enum Question {
         #[serde(default, skip_serializing_if = "is_default")]
         is_for_restore: bool,
     },
+    /// [`super::previews::Previews`].
+    Previews { place: Place, wanted: Box<super::previews::Wanted> },
+    /// Stores the report, and sends a mail for each preview that has begun to need attention. The answer is a list of warnings.
+    ReportPreviews { place: Place, report: Box<super::previews::Report> },
     /// A page of the [`super::history::History`]: the first, or the one after a position.
     History { filter: super::history::HistoryFilter, after: Option<super::history::Position> },
     /// [`Page`].

@@ -92,6 +92,11 @@ impl Machines for FakeMachines {
         Ok(self.add("teardown", name, input, request.dry_run.then_some(end)))
     }
 
+    async fn start_notification(&self, name: &str, input: &Value) -> Result<(), RunError> {
+        self.calls.lock().unwrap().push(json!({ "notify": name, "input": input }));
+        Ok(())
+    }
+
     async fn stop(&self, execution: &str) -> Result<(), RunError> {
         self.calls.lock().unwrap().push(json!({ "stop": execution }));
         Ok(())

@@ -19,6 +19,7 @@
 //! | `outcome` | the output of a teardown |
 //! | `lock` | the rules of the lock |
 //! | `sweep` | which stacks a sweep chooses, and its summary |
+//! | `previews` | when the preview of a pull request is due |
 //! | `stack_order` | in which order several stacks are torn down |
 
 pub mod delete;
@@ -34,6 +35,7 @@ pub mod neighbours;
 pub mod orphans;
 pub mod outcome;
 pub mod plan;
+pub mod previews;
 pub mod record;
 pub(crate) mod references;
 pub mod restore;

@@ -8,6 +8,7 @@ use crate::Millis;
 pub const KEEP_LABEL: &str = "keep-preview";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub struct Repository {
     /// GitHub's number for it. A rename keeps the number, and a new repository of the same name gets another.
     pub id: u64,
@@ -17,6 +18,7 @@ pub struct Repository {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", tag = "is")]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub enum PullState {
     Open,
     /// It is closed without a merge, so it can be reopened.

@@ -10,6 +10,7 @@
 //! | `page`, `plan` | the frame of HTML pages, and the effects of a plan on them |
 //! | `list`, `history`, `schedule`, `leftovers` | the words for a stack, a past run, a running sweep and a leftover |
 //! | `saving`, `actions` | the answers to a saving, a keep, an unlock and a stop |
+//! | `previews` | what has become of a preview, and the comment on its pull request |
 //! | `restore` | the ways back of a deleted stack, and the script that restores it |
 
 pub mod actions;
@@ -21,6 +22,7 @@ pub mod list;
 pub mod mail;
 pub mod page;
 pub mod plan;
+pub mod previews;
 pub mod report;
 pub mod restore;
 pub mod saving;

@@ -3,11 +3,14 @@
 use ebb_api::keeps::NO_REASON;
 use ebb_api::list::{HeldLock, HowFar, LastTeardown, ListedStack, Next, Standing};
 use ebb_api::outcome::Outcome;
+use ebb_api::previews::PullRequestOfStack;
 use ebb_api::query::Leftover;
 use ebb_api::tone::Tone;
 use ebb_engine::keeps::Kept;
 use ebb_engine::leftovers::Kind;
 use ebb_engine::lock::CLOSED;
+use ebb_engine::previews::records::Attention;
+use ebb_model::pull_request::{KEEP_LABEL, PullState};
 use ebb_model::request::flags::with_flags;
 use ebb_model::text::count;
 use ebb_model::time::words::roughly;
@@ -61,6 +64,7 @@ pub fn stack_outlook(stack: &ListedStack, when: When<'_>) -> Vec<Statement> {
             "that stack needs it, or is of the same preview",
         ));
     }
+    all.extend(stack.pull_request.as_ref().map(|pull| pull_request_in_words(pull, when)));
     all.extend(stack.next.as_ref().and_then(|next| next_of_stack(stack, next, when)));
     all
 }
@@ -104,13 +108,46 @@ fn standing_in_words(stack: &ListedStack, standing: &Standing, when: When<'_>) -
     })
 }
 
+/// Says what GitHub has last said about the stack's pull request, and what its workflow will do.
+fn pull_request_in_words(pull: &PullRequestOfStack, when: When<'_>) -> Statement {
+    let name = format!("pull request {}", pull.number);
+    if pull.state == PullState::Open || pull.is_labelled {
+        let what = match (pull.state, pull.is_recent) {
+            (PullState::Open, true) => "is open".to_owned(),
+            (PullState::Open, false) => format!("was open {}", when(pull.seen_at)),
+            (_, true) => format!("has the label {KEEP_LABEL}"),
+            (_, false) => format!("had the label {KEEP_LABEL} {}", when(pull.seen_at)),
+        };
+        return Statement::new(Some(Tone::Good), format!("{name} {what}"), format!("in {}", pull.repository));
+    }
+    if let Some(cause) = pull.attention {
+        let why = match cause {
+            Attention::NoNight => "no run for all previews has reported for three days, so nothing deletes it after its grace",
+            Attention::Dates => "its deployments do not fit the dates of the pull request",
+            Attention::OtherRepository => "a pull request of another repository has the same stack",
+            Attention::NotDeleted => "its workflow could not delete it. The last job says why",
+            Attention::Leftovers => "its workflow could not delete all of its leftovers",
+        };
+        return Statement::new(Some(Tone::Bad), format!("{name} is closed, but its preview stays"), why);
+    }
+    match pull.goes_at {
+        Some(at) => Statement::new(
+            Some(Tone::Note),
+            format!("its workflow is expected to delete it {}", when(at)),
+            format!("{name} is closed"),
+        ),
+        None if pull.has_nights => Statement::new(None, format!("{name} is closed"), ""),
+        None => Statement::new(None, format!("{name} is closed"), "no run for all previews has reported for three days"),
+    }
+}
+
 /// Says what the sweeps do next with the stack, or returns `None` if another statement already says why it stays.
 fn next_of_stack(stack: &ListedStack, next: &Next, when: When<'_>) -> Option<Statement> {
     let says_why = |standing: &Standing| !matches!(standing, Standing::Locked { .. } | Standing::DeletedInPart);
     if matches!(next, Next::Stays { .. }) && stack.status.iter().any(says_why) {
         return None;
     }
-    if matches!(next, Next::Stays { is_problem: false, .. }) && stack.stays_with.is_some() {
+    if matches!(next, Next::Stays { is_problem: false, .. }) && (stack.stays_with.is_some() || stack.pull_request.is_some()) {
         return None;
     }
     // What has failed can fail again. A stop says nothing about the next try.

@@ -54,6 +54,8 @@ pub trait Machines: Send + Sync {
     }
     /// Starts a teardown and returns its ARN. The same name and input start it only once.
     async fn start_teardown(&self, name: &str, request: &Request) -> Result<String>;
+    /// Starts the state machine that sends mails. An execution of this name is started only once, whatever its input.
+    async fn start_notification(&self, name: &str, input: &Value) -> Result<()>;
     /// Stops the execution with this ARN.
     async fn stop(&self, execution: &str) -> Result<()>;
     /// Invokes the lock-keeper with `payload` and the protocol number, and returns its answer. Fails if the lock-keeper does.
@@ -104,6 +106,14 @@ impl Machines for AwsMachines {
         let answer = call.name(name).input(request.to_json().to_string()).send().await;
         let answer = answer.map_err(|error| failed("StartExecution", &error))?;
         Ok(answer.execution_arn().to_owned())
+    }
+
+    async fn start_notification(&self, name: &str, input: &Value) -> Result<()> {
+        let call = self.sfn.start_execution().state_machine_arn(self.settings.notify_machine());
+        match call.name(name).input(input.to_string()).send().await {
+            Err(error) if error.code() != Some("ExecutionAlreadyExists") => Err(failed("StartExecution", &error)),
+            _ => Ok(()),
+        }
     }
 
     async fn stop(&self, execution: &str) -> Result<()> {

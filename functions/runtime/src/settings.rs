@@ -29,4 +29,15 @@ impl Settings {
             lock_keeper: text("EBB_LOCK_KEEPER")?,
         })
     }
+
+    /// Returns the name of Ebb's stack, with which the names of its state machines begin.
+    pub fn app(&self) -> &str {
+        let machine = self.sweep_machine.rsplit(':').next().unwrap_or_default();
+        machine.strip_suffix("-sweep").unwrap_or(machine)
+    }
+
+    /// Returns the ARN of the state machine that sends mails. A variable for it would take room from the guardrails.
+    pub(crate) fn notify_machine(&self) -> String {
+        format!("{}-notify", self.sweep_machine.strip_suffix("-sweep").unwrap_or_default())
+    }
 }

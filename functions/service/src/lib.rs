@@ -17,6 +17,7 @@
 //! | `sweep`, `stack_order`, `pushes` | the choice of stacks, their order, and their age |
 //! | `forecast`, `schedule`, `buckets` | what coming sweeps would delete, and the buckets on which they are rehearsed |
 //! | `keeps`, `saving`, `objection` | keeping a stack and saving data, also for another account |
+//! | `previews` | the previews of pull requests, and the reports of their workflows |
 //! | `restore` | the facts for a restore |
 //! | `list`, `history`, `progress`, `overview` | what the dashboards and the command show |
 
@@ -37,6 +38,7 @@ mod marks;
 mod neighbours;
 mod objection;
 pub mod overview;
+pub mod previews;
 pub mod progress;
 mod pushes;
 mod restore;

@@ -8,6 +8,7 @@
 //! | `lock` | the locks of a stack and its nested stacks |
 //! | `record` | the run record, and how the states follow it |
 //! | `keeps`, `marks`, `saving`, `leftovers` | what Ebb stores under these names |
+//! | `previews` | what GitHub has said about pull requests |
 //! | `resource_names` | what a name in a request can mean |
 //! | `clean_up` | the daily delete of old runs |
 
@@ -19,6 +20,7 @@ pub mod keeps;
 pub mod leftovers;
 pub mod lock;
 pub mod marks;
+pub mod previews;
 pub mod record;
 pub mod resource_names;
 pub mod saving;

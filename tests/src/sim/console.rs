@@ -87,6 +87,10 @@ impl Machines for PastRuns {
         panic!("a question has started {name}")
     }
 
+    async fn start_notification(&self, name: &str, _: &Value) -> Result<()> {
+        panic!("a question has sent the mail {name}")
+    }
+
     async fn stop(&self, execution: &str) -> Result<()> {
         panic!("a question has stopped {execution}")
     }

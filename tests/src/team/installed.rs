@@ -72,6 +72,10 @@ impl Machines for InstalledEbb {
         Ok(self.start("teardown", name, input.clone()))
     }
 
+    async fn start_notification(&self, name: &str, _: &Value) -> Result<()> {
+        panic!("the installation in memory cannot send the mail {name}")
+    }
+
     async fn stop(&self, execution: &str) -> Result<()> {
         panic!("the installation in memory cannot stop {execution}")
     }

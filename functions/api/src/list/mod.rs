@@ -66,6 +66,7 @@ pub struct ListedStack {
     pub next: Option<Next>,
     /// A sweep has announced it, but spares it with this stack, which stays on purpose. That needs it, or is of the same preview.
     pub stays_with: Option<String>,
+    pub pull_request: Option<super::previews::PullRequestOfStack>,
     /// The teardown that runs now.
     pub deleting: Option<Deleting>,
     /// The teardown that has failed, as long as that needs attention.

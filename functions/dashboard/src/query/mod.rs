@@ -10,6 +10,8 @@ mod sweep_choice;
 mod sweep_plan;
 
 #[cfg(test)]
+mod preview_tests;
+#[cfg(test)]
 mod tests;
 mod ways_back;
 
@@ -21,7 +23,7 @@ use ebb_runtime::role_rights;
 use ebb_service::history::Reach;
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::{NO_BUCKET, Site, unless_hub};
-use ebb_service::{history, schedule};
+use ebb_service::{history, previews, schedule};
 use ebb_store::bucket::{conformance, expiry};
 use serde_json::{Value, json};
 
@@ -85,6 +87,10 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
             let (stack, region) = (stack.as_deref(), region.as_deref());
             let asked = leftovers::Asked { stack, region, filter: &filter, dates, is_for_restore };
             json!(leftovers::answer(&site, asked, deps).await?)
+        }
+        Question::Previews { place, wanted } => json!(previews::list(&Site::open(&place, deps).await?, &wanted, deps).await?),
+        Question::ReportPreviews { place, report } => {
+            json!(previews::report(&Site::open(&place, deps).await?, &report, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::answer(&execution, deps).await?),

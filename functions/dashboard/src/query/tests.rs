@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use super::{handle, installation};
 use crate::testing::{Fixture, SECRET, T};
 
-async fn ask(fixture: &Fixture, question: Value) -> Value {
+pub(super) async fn ask(fixture: &Fixture, question: Value) -> Value {
     let reply = handle(ebb_api::protocol::signed(question), &Installation::default(), &fixture.deps).await;
     assert!(!reply.to_string().contains(SECRET), "{reply}");
     reply

@@ -78,6 +78,10 @@ impl Machines for Paged {
         unreachable!()
     }
 
+    async fn start_notification(&self, _: &str, _: &Value) -> Result<(), RunError> {
+        unreachable!()
+    }
+
     async fn stop(&self, _: &str) -> Result<(), RunError> {
         unreachable!()
     }

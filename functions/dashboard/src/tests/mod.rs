@@ -165,7 +165,12 @@ async fn the_list_of_300_stacks_needs_few_requests() {
 
     let page = fixture.call(list(), json!({})).await;
     assert!(page.contains(">New</a>") && !page.contains(">Stack7</a>"));
-    let listings = ["ListObjectsV2 cdkd/", "ListObjectsV2 ebb/kept/cdkd/", "ListObjectsV2 ebb/retained/"];
+    let listings = [
+        "ListObjectsV2 cdkd/",
+        "ListObjectsV2 ebb/kept/cdkd/",
+        "ListObjectsV2 ebb/previews/cdkd/",
+        "ListObjectsV2 ebb/retained/",
+    ];
     assert_eq!(fixture.requests(), [&["GetObject cdkd/New/us-east-1/state.json"], &listings[..]].concat());
     fixture.call(list(), json!({})).await;
     assert_eq!(fixture.requests(), listings);

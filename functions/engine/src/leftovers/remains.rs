@@ -48,7 +48,7 @@ impl Standing {
     }
 }
 
-/// Describes one leftover of a preview. It has no reason that a person has given.
+/// Describes one leftover of a preview.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -65,6 +65,8 @@ pub struct Remainder {
     pub holds_data: bool,
     /// Says whether Ebb only expects it to exist.
     pub unverified: bool,
+    /// Says why it needs attention, if its entry knows more than the standing says. It can name the account.
+    pub why: Option<String>,
 }
 
 /// Returns what remains of the list, each with its standing for a pull request with these dates.
@@ -83,9 +85,15 @@ pub fn sort_remains(list: &List, within: MadeWithin, now: Millis) -> Vec<Remaind
             noun: entry.noun(),
             holds_data: entry.sort() == Sort::Data && !ebb_catalog::is_kms_key(&entry.resource_type),
             unverified: entry.unverified,
+            why: if standing.needs_attention() { why_it_needs_attention(entry, &run) } else { None },
         });
     }
     remains
+}
+
+fn why_it_needs_attention(entry: &Entry, run: &Run) -> Option<String> {
+    let by_last_run = || entry.stuck().map(|stuck| stuck.why.clone());
+    entry.lack_of_proof(run).map(|bar| bar.why).or_else(by_last_run)
 }
 
 /// Returns those options of `delete-everything` that decide about an entry.

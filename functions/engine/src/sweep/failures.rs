@@ -86,7 +86,7 @@ impl Failures {
     }
 
     /// When a sweep last left the stack.
-    pub(super) fn last(&self, tree: &Tree) -> Option<Millis> {
+    pub fn last(&self, tree: &Tree) -> Option<Millis> {
         self.for_stack(&tree.stack, &tree.region).map(|failure| failure.at)
     }
 

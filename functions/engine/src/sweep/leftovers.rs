@@ -1,8 +1,8 @@
 //! A sweep with `onlyLeftovers`. It chooses among the lists of leftovers as another sweep does among the states, and its ages are
 //! those of the entries.
 
-use ebb_model::request::OnlyLeftovers;
 use ebb_model::request::input::require;
+use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::text::count;
 use ebb_model::{Millis, Options, RequestOption, Result, Run, StackRef, text};
 
@@ -24,9 +24,9 @@ impl Sweep {
         self.options.is_of_leftovers()
     }
 
-    /// Returns the options of the teardowns in a location, where `onlyLeftovers` becomes the time before which a leftover is old
+    /// Returns the options of a stack's teardown in a location, where `onlyLeftovers` becomes the time before which a leftover is old
     /// enough. What is left during the sweep or its notice stays.
-    pub fn options_in(&self, location: usize) -> Options {
+    pub fn options_for(&self, location: usize, stack: &str, region: &str) -> Options {
         let select = self.locations.get(location).map(|location| &location.select);
         let age = select.and_then(|select| select.older_than).unwrap_or(0).saturating_mul(1000);
         let before = |only| {
@@ -34,7 +34,15 @@ impl Sweep {
             let others = given.into_iter().chain(select.and_then(|select| select.deployed_before));
             OnlyLeftovers::Before(others.fold(self.timestamp.saturating_sub(age), Millis::min))
         };
-        Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() }
+        let mut options = Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() };
+        if let Some(closed) = select.and_then(|select| select.closed.as_ref())
+            && self.is_of_leftovers()
+        {
+            // Nothing was made at the start of 1970, so a stack that belongs to no closed preview loses no leftover.
+            let dates = closed.find(stack, region).map(|(preview, _)| preview.made_within);
+            options.made_within = Some(dates.unwrap_or(MadeWithin { from: 0, until: 0 }));
+        }
+        options
     }
 }
 

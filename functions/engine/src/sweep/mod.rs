@@ -36,6 +36,7 @@ pub mod testing;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use conditions::age::Pushes;
+pub use conditions::pull_requests::SeenInUse;
 use ebb_model::request::{NameInSweep, is_first_hand};
 use ebb_model::time::age::in_words;
 use ebb_model::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id, text};
@@ -166,6 +167,10 @@ pub struct Select {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "testing", schemars(range(min = 1, max = ebb_model::request::MAX_STACKS)))]
     pub limit: Option<usize>,
+    /// Only `ebb previews delete` sets this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "testing", schemars(skip))]
+    pub closed: Option<Box<crate::previews::closed::ClosedPreviews>>,
 }
 
 impl Location {

@@ -8,8 +8,8 @@ use ebb_model::cdkd::unfinished;
 use ebb_model::id::nesting;
 use ebb_model::{Layout, Millis, Result, RunError, StackRef, StateDoc, root_of, text};
 
-use super::Pushes;
 use super::due::{Due, StackTags};
+use super::{Pushes, SeenInUse};
 use crate::StateSummary;
 use crate::neighbours::importers::imports_in_text;
 use crate::neighbours::read::Read;
@@ -36,6 +36,8 @@ pub struct Facts {
     pub deployed_at: Option<Millis>,
     /// They count for its age, but never raise `deployed_at`, which says how old its resources can be.
     pub pushes: Pushes,
+    /// The pull requests that have reported it. They are read together with the pushes.
+    pub pull_requests: Vec<SeenInUse>,
     /// Whether a teardown has deleted a part of it since.
     pub is_trimmed: bool,
     /// What it says with the due tag for which the states were listed.
@@ -108,6 +110,7 @@ impl ListedState {
             last_modified: summary.last_modified,
             deployed_at: summary.deployed_at(),
             pushes: Pushes::default(),
+            pull_requests: Vec::new(),
             is_trimmed: summary.before_teardown.is_some(),
             due: due_tag.map(|tag| tags.get(tag)).unwrap_or_default(),
             tags,

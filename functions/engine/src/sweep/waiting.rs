@@ -160,7 +160,7 @@ fn why(trees: &[Tree], n: usize, mut holding: Vec<&Link>) -> Excluded {
     let is_for_good = |link: &Link| matches!(link.hold, Hold::Need { is_for_good: true, .. });
     holding.sort_by_key(|link| !is_for_good(link));
     let says = |link: &&Link| match (&link.hold, link.by.map(|by| &trees[by])) {
-        (Hold::Need { words, is_for_good: true }, _) => format!("{words}, and this sweep never chooses that stack"),
+        (Hold::Need { words, is_for_good: true }, _) => format!("{words}, and that stack will never be chosen with it"),
         (Hold::Need { words, .. }, _) => format!("{words}, and is not deleted"),
         (_, Some(importer)) => format!("{} in {} imports from it, and is not deleted", importer.stack, importer.region),
         (_, None) => "another stack imports from it, and is not deleted".to_owned(),

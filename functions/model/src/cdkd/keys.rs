@@ -9,6 +9,7 @@ pub const REGISTRY_FOLDER: &str = "_cdkd-registry/";
 
 /// A stack in a region. It has one state and one lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub struct StackRef {
     /// The stack's name, `{parent}~{logicalId}` for a nested one.
     pub stack: String,

@@ -148,7 +148,7 @@ impl Commands {
             bucket: location.bucket.clone(),
             prefix: Some(location.prefix.clone()).filter(|prefix| prefix != UNNAMED),
             target: location.target.clone(),
-            options: self.sweep.options_in(n),
+            options: self.sweep.options_for(n, which.stack, which.region),
             ..Request::new(which.stack)
         };
         request.context.is_chosen_for_age = self.sweep.chooses_by_age_in(n);

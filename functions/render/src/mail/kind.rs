@@ -57,6 +57,10 @@ impl MailKind {
         }
     }
 
+    pub(super) fn is_in(self, notification: &super::Notification) -> bool {
+        notification.attributes.as_ref().is_some_and(|attributes| attributes["kind"]["StringValue"] == self.name())
+    }
+
     /// `MessageAttributes` for `Publish`: the kind, and the owners if there are any.
     pub(super) fn attributes<'a>(self, owners: impl IntoIterator<Item = &'a String>) -> Value {
         let mut attributes = owners::attributes(owners).unwrap_or_else(|| json!({}));

@@ -20,6 +20,7 @@ mod body;
 mod calls;
 mod kind;
 mod owners;
+pub mod previews;
 mod quiet_sweep;
 pub(crate) mod subject;
 mod sweep;

@@ -9,7 +9,7 @@ mod notice;
 mod own_resources;
 mod pushes;
 mod still_chosen;
-mod stored;
+pub(crate) mod stored;
 mod today;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,18 +35,20 @@ use crate::forecast::Subject;
 use crate::history::Latest;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
+use crate::previews::stacks::add_pull_requests;
 use crate::progress::{Teardown, teardowns};
 use crate::schedule::{self, Fates, Found, Subjects, Timeline};
 use crate::sweep::announced::Announcement;
 
 /// All stacks, by name and region. With `dates_for`, only those that one of these words finds get a forecast.
 pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDeps) -> Result<Stacks> {
-    let (today, running, announced, schedules, latest) = tokio::join!(
+    let (today, running, announced, schedules, latest, records) = tokio::join!(
         Today::read(site, deps),
         teardowns(Some(site), deps),
         announced(site, deps),
         schedule::find(deps),
-        Latest::list(deps)
+        Latest::list(deps),
+        ebb_store::previews::read_all(&*site.bucket, &site.prefix)
     );
     let today = today?;
     let names: Vec<&str> = today.stored.trees.iter().map(|tree| tree.stack.as_str()).collect();
@@ -109,9 +111,14 @@ pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDe
             // The notice of another sweep can outlast the keep.
             stays_with: if matches!(next, Next::Announced { .. }) { None } else { needed.remove(&stack) },
             next: Some(next),
+            pull_request: None,
             deleting: running.iter().find(|teardown| teardown.is_of(&stack)).map(Teardown::deleting),
             last_teardown,
         });
+    }
+    match records {
+        Ok(records) => add_pull_requests(&mut stacks, &records, deps.services.clock.now()),
+        Err(error) => fates.notes.push(format!("Ebb cannot tell which pull requests are open: {}", error.message)),
     }
     let mut other_locks = Vec::new();
     for (stack, lock) in stored.other_locks() {

@@ -20,26 +20,26 @@ use super::own_resources;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
-pub(super) struct StoredStacks {
+pub(crate) struct StoredStacks {
     /// By name and region.
-    pub(super) trees: Vec<Tree>,
+    pub(crate) trees: Vec<Tree>,
     /// About guardrails that may not protect what Ebb's administrator thinks.
-    pub(super) warnings: Vec<String>,
+    pub(crate) warnings: Vec<String>,
     /// The stacks that have only a journal or events.
-    pub(super) without_state: Vec<StackRef>,
+    pub(crate) without_state: Vec<StackRef>,
     /// All objects under the prefix.
-    pub(super) objects: Vec<ListedObject>,
+    pub(crate) objects: Vec<ListedObject>,
     protections: BTreeMap<StackRef, Protection>,
     /// Those that would refuse a teardown, also if their stack has no state.
     locks: BTreeMap<StackRef, HeldLock>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
-    pub(super) runs: RunFiles,
+    pub(crate) runs: RunFiles,
 }
 
 impl StoredStacks {
     /// Reads the site's states, locks and keeps, and works out which guardrail protects each stack.
-    pub(super) async fn read(site: &Site, deps: &OverviewDeps) -> Result<StoredStacks> {
+    pub(crate) async fn read(site: &Site, deps: &OverviewDeps) -> Result<StoredStacks> {
         let (bucket, now) = (&*site.bucket, deps.services.clock.now());
         let (folder, kept_folder) = (format!("{}/", site.prefix), kept_folder(&site.prefix));
         let (objects, keeps) = tokio::try_join!(listed_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
@@ -75,17 +75,17 @@ impl StoredStacks {
     }
 
     /// The guardrail that refuses a plain teardown.
-    pub(super) fn protection(&self, stack: &StackRef) -> Option<&Protection> {
+    pub(crate) fn protection(&self, stack: &StackRef) -> Option<&Protection> {
         self.protections.get(stack)
     }
 
     /// Returns the stack's lock if it would refuse a teardown.
-    pub(super) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
+    pub(crate) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
         self.locks.get(stack)
     }
 
     /// The locks of the stacks that are not among the `trees`.
-    pub(super) fn other_locks(&self) -> BTreeMap<StackRef, HeldLock> {
+    pub(crate) fn other_locks(&self) -> BTreeMap<StackRef, HeldLock> {
         let mut others = self.locks.clone();
         for tree in &self.trees {
             others.remove(&tree.stack_ref());
@@ -95,13 +95,13 @@ impl StoredStacks {
 
     /// Returns the stack's unexpired keep that lasts longest. `Some(None)` is one that cannot be read, which keeps the stack,
     /// too.
-    pub(super) fn keep(&self, stack: &StackRef) -> Option<&Option<Kept>> {
+    pub(crate) fn keep(&self, stack: &StackRef) -> Option<&Option<Kept>> {
         self.keeps.get(stack)
     }
 
     /// Returns when a push has last written its events, or 0 if they are not listed. One that still has the lock has no end yet,
     /// and gets `Millis::MAX`.
-    pub(super) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
+    pub(crate) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
         if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
             return Millis::MAX;
         }
@@ -114,7 +114,7 @@ impl StoredStacks {
 
     /// When the stack itself was last pushed. Without events, that is the date of its state. `None` if Ebb cannot read a
     /// later run, which may be a push.
-    pub(super) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &OverviewDeps) -> Option<Millis> {
+    pub(crate) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &OverviewDeps) -> Option<Millis> {
         let push = deps.index.runs.last_push(&*site.bucket, &self.runs, &tree.stack_ref(), tree.deployed_at()?).await;
         if push.as_ref().is_some_and(|push| matches!(push.end, PushEnd::Unread(_))) {
             return None;

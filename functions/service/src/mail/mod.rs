@@ -9,7 +9,8 @@ use ebb_api::finished::one_mail::SweepMails;
 use ebb_api::objection::ObjectionAnswer;
 use ebb_model::aws::links;
 use ebb_model::request::is_dry_run_name;
-use ebb_model::{ExecutionArn, Request, Run, RunResult, run_id};
+use ebb_model::{Execution, ExecutionArn, Request, Run, RunResult, run_id};
+use ebb_render::mail::previews::is_left_to_command;
 use ebb_render::mail::{Known, Notification, Subject, notification_with};
 use ebb_runtime::lambda::write;
 use ebb_runtime::runs::run_in;
@@ -27,7 +28,8 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
     let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
     let is_look = is_only_a_look(&finished);
-    let is_in_mail_of_sweep = !is_look && is_in_mail_of_sweep(&finished, deps).await;
+    let sweep = if is_look { None } else { sweep_that_reports(&finished, deps).await };
+    let is_in_mail_of_sweep = sweep.is_some();
     let known = Known { defaults: deps.services.defaults.clone(), is_in_mail_of_sweep, ..Known::default() };
     let mut notification = notification_with(&finished, &deps.app, &known).ok_or(invalid)?;
     if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| AnswerAddress::from_input(&finished.input, guardrails)) {
@@ -40,7 +42,9 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
         notification = notification_with(&finished, &deps.app, &known).unwrap_or(notification);
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
-    let skips_mail = is_look || sweep_mails == SweepMails::One && is_in_mail_of_sweep;
+    let sweep_input = sweep.as_ref().map_or(&finished.input, |sweep| &sweep.input);
+    let skips_mail =
+        is_look || sweep_mails == SweepMails::One && is_in_mail_of_sweep || is_left_to_command(&notification, sweep_input);
     write(&Notification { skips_mail, ..notification })
 }
 
@@ -85,12 +89,12 @@ fn is_only_a_look(teardown: &Finished) -> bool {
         && Request::parse(&teardown.input).is_ok_and(|request| request.dry_run)
 }
 
-/// Says whether the sweep that has started this teardown reports it in its own mail, and `false` after an error. If that cannot
-/// be found out, one mail too many is better than none.
-async fn is_in_mail_of_sweep(teardown: &Finished, deps: &FinalizerDeps) -> bool {
-    let Some(arn) = teardown.started_by_sweep(&deps.app) else { return false };
-    let sweep = deps.services.executions.describe(&arn).await;
-    sweep.ok().flatten().is_some_and(|sweep| teardown.is_reported_by(&arn, &sweep))
+/// Returns the sweep that has started this teardown, if that reports it in its own mail. Returns `None` after an error, because
+/// one mail too many is better than none.
+async fn sweep_that_reports(teardown: &Finished, deps: &FinalizerDeps) -> Option<Execution> {
+    let arn = teardown.started_by_sweep(&deps.app)?;
+    let sweep = deps.services.executions.describe(&arn).await.ok()??;
+    teardown.is_reported_by(&arn, &sweep).then_some(sweep)
 }
 
 #[cfg(test)]

@@ -9,12 +9,13 @@ mod under_lock;
 
 use std::collections::BTreeMap;
 
-use ebb_engine::sweep::{Select, Tree};
+use ebb_engine::previews::records::{ByStack, Records};
+use ebb_engine::sweep::{SeenInUse, Select, Tree};
 use ebb_model::cdkd::history::{MOST_SKEW, Push, PushEnd};
 use ebb_model::{Millis, Result, RunResult, StackRef};
-use ebb_store::at_once;
-use ebb_store::bucket::retry::retry_while;
+use ebb_store::bucket::retry::{retry_transient, retry_while};
 use ebb_store::cdkd::stack_history::RunFiles;
+use ebb_store::{at_once, previews};
 pub(crate) use under_lock::{check_under_lock, conditions_of_sweep};
 
 use crate::neighbours::Neighbourhood;
@@ -49,7 +50,8 @@ impl PushReader<'_> {
         self.note(trees, chosen, chosen_at.saturating_sub(MOST_SKEW)).await
     }
 
-    /// Gives the `asked` trees their own pushes, and the unfinished ones of needed stacks that have started `after` this time.
+    /// Gives the `asked` trees their own pushes, the unfinished ones of needed stacks that have started `after` this time, and
+    /// their pull requests.
     async fn note(self, trees: &mut [Tree], asked: &[usize], after: Millis) -> Result<()> {
         let matching = self.select.matching(trees);
         if !self.select.counts_pushes() && !matching.iter().any(|&n| trees[n].has_ttl(self.select)) {
@@ -59,11 +61,24 @@ impl PushReader<'_> {
         earliest.extend(asked.iter().map(|&n| (n, after.min(trees[n].deployed_at().unwrap_or(0)))));
         let reads: Vec<_> =
             earliest.iter().map(|(&n, &after)| last_push(self.at, self.files, trees[n].stack_ref(), after)).collect();
+        let (pushes, records) = tokio::join!(at_once(reads), self.records());
         let mut unfinished = BTreeMap::new();
-        for (&n, push) in earliest.keys().zip(at_once(reads).await) {
+        for (&n, push) in earliest.keys().zip(pushes) {
             unfinished.extend(push.clone().filter(|push| push.end != PushEnd::Succeeded).map(|push| (n, push)));
             if let Ok(facts) = &mut trees[n].facts {
                 facts.pushes.own = push;
+            }
+        }
+        // A closed preview has no age that the push of a needed stack could put off.
+        if self.select.closed.is_some() {
+            return Ok(());
+        }
+        let records = records?;
+        let by_stack = ByStack::new(&records);
+        for &n in earliest.keys() {
+            let found = by_stack.about(&trees[n].stack_ref());
+            if let Ok(facts) = &mut trees[n].facts {
+                facts.pull_requests = found.into_iter().map(|(_, record)| SeenInUse::from_record(record)).collect();
             }
         }
 
@@ -78,6 +93,14 @@ impl PushReader<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Reads what the workflows have reported about pull requests. The sweep of closed previews reads that before each stack.
+    async fn records(self) -> Result<Vec<Records>> {
+        if self.select.closed.is_some() {
+            return Ok(Vec::new());
+        }
+        retry_transient(self.at.clock, || previews::read_all(self.at.bucket, &self.at.run.prefix)).await
     }
 }
 

@@ -11,15 +11,15 @@ use ebb_engine::migrate;
 use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_engine::sweep::{Location, Sweep};
-use ebb_model::{Bucket, Millis, Result, RunResult, StackKey};
+use ebb_model::{Bucket, Millis, Result, RunError, RunResult, StackKey};
 use ebb_runtime::Failure;
-use ebb_store::at_once;
 use ebb_store::bucket::if_unchanged;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file;
 use ebb_store::cdkd::state_file::tree::is_invalid_state;
 use ebb_store::keeps::check_kept;
+use ebb_store::{at_once, previews};
 
 use super::patience::{FIRST_CALLS, within};
 use super::{bucket_of, location_of, new_neighbours, read};
@@ -100,7 +100,7 @@ struct Round {
     free: Vec<usize>,
 }
 
-/// Checks the round's stacks again for changes, keeps, a changed schedule and new neighbours. Returns the group in which the free
+/// Checks the round's stacks again for changes, keeps, a changed schedule, a reopening and new neighbours. Returns the group in which the free
 /// ones that pass have started, and the others wait or are refused.
 async fn check_and_start(
     mut group: Group,
@@ -114,12 +114,14 @@ async fn check_and_start(
     let rows: Vec<&GroupRow> =
         group.stacks.iter().filter(|row| round.checked.contains(&row.n) || counted_on.contains(&row.n)).collect();
     let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
-    let (checks, scheduled) = tokio::join!(at_once(checks), check_schedule(sweep, deps));
+    let (checks, scheduled, closed) =
+        tokio::join!(at_once(checks), check_schedule(sweep, deps), check_answers(&rows, sweep, location, bucket, deps));
     let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(checks).collect();
     if let Err(objection) = &scheduled {
         // A stack that has begun cannot stay whole.
         checks.extend(rows.iter().filter(|row| !row.is_repeated).map(|row| (row.n, Err(objection.clone()))));
     }
+    checks.extend(closed.into_iter().map(|(n, refusal)| (n, Err(refusal))));
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
     let may_wait = |row: &&GroupRow| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
     let asked: Vec<&GroupRow> = rows.into_iter().filter(may_wait).collect();
@@ -142,6 +144,32 @@ async fn check_and_start(
         passed.push((n, check.map(|trimmed| row.into_iter().for_each(|row| row.written.extend(trimmed.clone())))));
     }
     group.start(passed, sweep.dry_run)
+}
+
+/// In the sweep of closed previews, returns the refusal for each stack of which GitHub has not just said that it may go. A dry run
+/// has no stored answers, and a stack that has begun cannot stay whole.
+async fn check_answers(
+    rows: &[&GroupRow],
+    sweep: &Sweep,
+    location: &Location,
+    bucket: &dyn Bucket,
+    deps: &PlannerDeps,
+) -> Vec<(usize, RunError)> {
+    let mut refusals = Vec::new();
+    let Some(closed) = &location.select.closed else { return refusals };
+    if sweep.dry_run {
+        return refusals;
+    }
+    let clock = &*deps.services.clock;
+    let records = retry_transient(clock, || previews::read_all(bucket, &location.prefix)).await;
+    for row in rows.iter().filter(|row| !row.is_repeated) {
+        let checked = match &records {
+            Ok(records) => closed.check_answer(&row.stack, &row.region, records, clock.now()),
+            Err(error) => Err(error.clone()),
+        };
+        refusals.extend(checked.err().map(|refusal| (row.n, refusal)));
+    }
+    refusals
 }
 
 /// Fails if the schedule that has started the sweep is disabled, removed or changed. A sweep without an `origin` passes.

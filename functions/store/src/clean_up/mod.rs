@@ -1,6 +1,6 @@
 //! Deletes history that is older than the installation's parameter allows: run records, reports, answers, the objects of sweeps,
-//! and the deployment events of stacks that do not exist any more. It also drops the leftovers that have expired, and the old
-//! versions of the indexes. Once a day for each bucket and prefix.
+//! and the deployment events of stacks that do not exist any more. It also drops the leftovers that have expired, the records of
+//! deleted previews, and the old versions of the indexes. Once a day for each bucket and prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -9,11 +9,11 @@ use ebb_api::answer;
 use ebb_model::cdkd::keys::{history_cleaned, leftovers_index, own_folder, states_index};
 use ebb_model::id::execution::is_run_id;
 use ebb_model::{Bucket, BucketError, Clock, ListedObject, Millis, Put, StackKey, Version, When, run_id};
-use futures::future::join;
+use futures::future::{join, join3};
 use serde_json::json;
 
 use crate::cdkd::state_file::from_journal;
-use crate::{at_once, leftovers, listed_under, purge, try_at_once};
+use crate::{at_once, leftovers, listed_under, previews, purge, try_at_once};
 
 const DAY: Millis = 24 * 3_600_000;
 /// A function ends after a minute. What is left is deleted on the next day.
@@ -31,9 +31,16 @@ pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
         }
         // Each version of an index can have megabytes, and the dashboard writes them without the right to purge.
         join(purge(bucket, &states_index(prefix)), purge(bucket, &leftovers_index(prefix))).await;
-        // At the same time, so that neither uses up the time of the other.
-        let (history, lists) =
-            join(delete_history(bucket, clock, prefix, days), leftovers::drop_expired(bucket, clock, prefix)).await;
+        // At the same time, so that none uses up the time of the others.
+        let (history, lists, records) = join3(
+            delete_history(bucket, clock, prefix, days),
+            leftovers::drop_expired(bucket, clock, prefix),
+            previews::drop_stale(bucket, clock, prefix),
+        )
+        .await;
+        if let Err(error) = records {
+            tracing::warn!(cause = %error.message, "the records of deleted previews stay");
+        }
         if let Err(error) = lists {
             tracing::warn!(%error, "expired leftovers stay listed");
         }

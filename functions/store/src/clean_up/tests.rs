@@ -151,3 +151,22 @@ async fn a_cleaning_by_5835f0a_counts_for_a_day() {
         assert_eq!(claim_day(&bucket, &clock, "cdkd").await.unwrap(), is_due);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_record_of_a_preview_goes_when_neither_a_state_nor_leftovers_are_left() {
+    let clock = VirtualClock::starting_at(NOW);
+    let bucket = MemoryBucket::versioned("b", Arc::new(clock));
+    let record = |number: u64, seen_at: Millis| {
+        let stacks = json!([{"stack": format!("S-{number}"), "region": "us-east-1"}]);
+        json!({"scope": "S-{number}", "number": number, "stacks": stacks, "state": {"is": "open"}, "isLabelled": false, "seenAt": seen_at})
+    };
+    let all = [record(1, NOW - 2 * DAY), record(2, NOW - 2 * DAY), record(3, NOW - 2 * DAY), record(4, NOW)];
+    let records = json!({"version": 1, "repository": {"id": 7, "name": "acme/shop"}, "nights": {}, "previews": all});
+    bucket.raw_put("ebb/previews/cdkd/7.json", records.to_string());
+    bucket.raw_put("cdkd/S-1/us-east-1/state.json", "{}");
+    bucket.raw_put("ebb/leftovers/cdkd/S-2/us-east-1.json", "{}");
+    delete_old(&bucket, &clock, "cdkd", 90).await;
+    let left = previews::read_all(&bucket, "cdkd").await.unwrap();
+    assert_eq!(Vec::from_iter(left[0].previews.iter().map(|record| record.number)), [1, 2, 4]);
+    assert_eq!(bucket.versions_under("ebb/previews/").await.unwrap().len(), 1);
+}

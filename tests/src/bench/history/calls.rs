@@ -139,6 +139,10 @@ impl Machines for NoMachines {
         not_asked()
     }
 
+    async fn start_notification(&self, _: &str, _: &Value) -> Result<(), RunError> {
+        not_asked()
+    }
+
     async fn stop(&self, _: &str) -> Result<(), RunError> {
         not_asked()
     }

@@ -302,7 +302,7 @@ impl GroupRow {
             region: Some(self.region.clone()),
             dry_run: is_dry_run,
             confirm: (!is_dry_run).then(|| self.stack.clone()),
-            options: sweep.options_in(location),
+            options: sweep.options_for(location, &self.stack, &self.region),
             goes_with: together::goes_with(self, group, sweep.dry_run),
             expected_last_modified: self.written.get(&self.stack).map(|written| written.unwrap_or(0)),
             ..Request::new(&self.stack)

@@ -98,10 +98,10 @@ impl Facts {
 }
 
 impl Select {
-    /// Says whether pushes count for a stack's age, as they do with `olderThan` and `lifetimeTag`. A fixed date and
-    /// `deployedBefore` depend on the state alone.
+    /// Says whether a push spares a stack, as it does with `olderThan` and `lifetimeTag`, and for closed previews. A fixed date
+    /// and `deployedBefore` depend on the state alone.
     pub fn counts_pushes(&self) -> bool {
-        self.older_than.is_some() || self.lifetime_tag.is_some()
+        self.older_than.is_some() || self.lifetime_tag.is_some() || self.closed.is_some()
     }
 }
 
@@ -122,10 +122,16 @@ impl Tree {
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.
     pub fn refuse_pushed(&self, select: &Select, chosen_at: Millis) -> Result<()> {
+        if let Some(closed) = &select.closed {
+            self.check_as_judged(closed)?;
+        }
         let Ok(facts) = &self.facts else { return Ok(()) };
         let Some(period) = facts.period(select) else { return Ok(()) };
         if let Some(doubt) = facts.doubt_of_age(period, chosen_at) {
             return Err(doubt);
+        }
+        if let Some(why) = facts.spared_by_pull_request(period, chosen_at) {
+            return Err(Refusal::DeployedAgain.because(format!("the stack is no longer due: {why}")));
         }
         let pushes = facts.pushes.certain();
         let start = pushes.start(facts.deployed_at.unwrap_or(0), period);

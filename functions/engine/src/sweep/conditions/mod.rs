@@ -2,12 +2,13 @@
 
 pub(super) mod age;
 pub(super) mod names;
+pub(super) mod pull_requests;
 mod ttl;
 
 use ebb_model::cdkd::tag_values::{NO_SINGLE_VALUE, hash};
 use ebb_model::time::age::in_words;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, RunError};
+use ebb_model::{Millis, Refusal, RunError};
 
 use super::Select;
 use super::due::TagReading;
@@ -28,6 +29,12 @@ impl ReadStack<'_> {
     /// Returns why the stack stays, or `None` if it meets all conditions on age and tags. A problem counts only if no other
     /// condition leaves the stack out: a sweep for one team's stacks does not fail because of another team's date.
     pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
+        if let Some(closed) = &select.closed
+            && let Err(error) = self.tree.check_as_judged(closed)
+        {
+            let excluded = self.stays(ExclusionReason::TooYoung, &error.message);
+            return Some(if error.is(Refusal::DeployedAgain) { excluded } else { excluded.with(Problem::UnreadableDate) });
+        }
         let too_young =
             select.older_than.and_then(|age| self.too_young(age)).or_else(|| self.deployed_since(select.deployed_before?));
         if select.reads_tags()
@@ -63,6 +70,9 @@ impl ReadStack<'_> {
         }
         let pushes = self.facts.pushes.certain();
         let start = pushes.start(deployed_at, period);
+        if let Some(reason) = self.facts.spared_by_pull_request(period, start.due(period).max(self.now)) {
+            return Some(self.stays(why, &reason));
+        }
         if start.due(period) <= self.now {
             return None;
         }

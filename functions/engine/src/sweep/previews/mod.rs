@@ -63,8 +63,19 @@ impl Previews {
     /// The previews among the stacks that `select` matches. It notes what the states show at `now`, the start of the sweep. The
     /// caller adds keeps and locks. The `locked` stacks count even if they have no state.
     pub fn find(trees: &[Tree], locked: &[StackRef], select: &Select, now: Millis) -> Previews {
-        let members = without_platforms(members(trees, locked, select), trees);
-        let groups = group(&members);
+        let mut members = members(trees, locked, select);
+        let mut groups = Vec::new();
+        if let Some(closed) = &select.closed {
+            // The patterns of the workflow say which stacks are one preview, so nothing has to be guessed from their names.
+            members.retain(|member| {
+                let preview = closed.find(&member.stack.stack, &member.stack.region).map(|(preview, _)| preview.number);
+                groups.extend(closed.previews.iter().position(|one| Some(one.number) == preview));
+                preview.is_some()
+            });
+        } else {
+            members = without_platforms(members, trees);
+            groups = group(&members);
+        }
         let mut sizes: BTreeMap<usize, usize> = BTreeMap::new();
         for group in &groups {
             *sizes.entry(*group).or_default() += 1;
@@ -123,7 +134,7 @@ impl Previews {
                 InUse::Locked => format!("{name} is locked"),
                 InUse::TooYoung => format!("{name} is too young"),
                 InUse::NotDue => format!("{name} is not due"),
-                InUse::DeployedSince => format!("{name} was deployed after the sweep began"),
+                InUse::DeployedSince => format!("{name} was deployed again meanwhile"),
                 InUse::NotInPlan => format!("{name} is not in the plan"),
                 InUse::NeedsAttention => format!("Ebb cannot tell whether {name} is due"),
                 InUse::Unknown(error) => {
@@ -242,6 +253,7 @@ fn use_by_state(tree: &Tree, select: &Select, now: Millis) -> Option<InUse> {
     let Ok(facts) = &tree.facts else { return Some(InUse::NeedsAttention) };
     match (ReadStack { tree, facts, now }).unmet(select) {
         Some(unmet) if unmet.problem.is_some() => Some(InUse::NeedsAttention),
+        Some(_) if select.closed.is_some() => Some(InUse::DeployedSince),
         Some(unmet) if unmet.is_for(ExclusionReason::TooYoung) => Some(InUse::TooYoung),
         Some(_) => Some(InUse::NotDue),
         None if facts.deployed_at > Some(now) => Some(InUse::DeployedSince),

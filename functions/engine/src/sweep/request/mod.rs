@@ -40,7 +40,7 @@ pub struct SweepRequest {
     /// The `sweepId` of a dry run with the same input. The sweep then deletes only what that dry run said it would delete.
     pub plan: Option<String>,
     /// Which stacks. A stack must meet every condition that is given.
-    select: Option<Select>,
+    pub select: Option<Select>,
     /// At most so many stacks of all accounts together. The accounts take turns, and the other stacks wait for the next sweep.
     #[cfg_attr(feature = "testing", schemars(range(min = 1, max = MAX_STACKS)))]
     pub total_limit: Option<usize>,

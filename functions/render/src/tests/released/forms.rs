@@ -8,6 +8,7 @@ use ebb_api::answer::Answer;
 use ebb_engine::keeps::Kept;
 use ebb_engine::leftovers::List;
 use ebb_engine::migrate::testing::{released, repository};
+use ebb_engine::previews::records::{self, Records};
 use ebb_engine::record::RECORD_VERSION;
 use ebb_engine::stack_order::group::Group;
 use ebb_engine::sweep::Selection;
@@ -27,7 +28,7 @@ struct Form {
     key: &'static str,
 }
 
-fn forms() -> [Form; 7] {
+fn forms() -> [Form; 8] {
     let version = |object: Value| object["version"].as_u64().unwrap();
     let (kept, list) = (serde_json::json!(Kept::new(0, "", "", 0)), serde_json::json!(List::default()));
     [
@@ -37,6 +38,7 @@ fn forms() -> [Form; 7] {
         Form { name: "sweep-report", version: REPORT_VERSION, schema: schema::<SweepReport>(), key: "/report.json" },
         Form { name: "keep", version: version(kept), schema: schema::<Kept>(), key: "/ebb/kept/" },
         Form { name: "leftovers", version: version(list), schema: schema::<List>(), key: "/ebb/leftovers/" },
+        Form { name: "previews", version: records::VERSION, schema: schema::<Records>(), key: "/ebb/previews/" },
         Form { name: "answer", version: answer::VERSION, schema: schema::<Answer>(), key: "/ebb/answers/" },
     ]
 }

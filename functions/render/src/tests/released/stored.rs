@@ -7,6 +7,7 @@ use ebb_engine::keeps::Kept;
 use ebb_engine::leftovers::Life;
 use ebb_engine::migrate::testing::released;
 use ebb_engine::migrate::{group, selection};
+use ebb_engine::previews::records::Records;
 use ebb_engine::record::RECORD_VERSION;
 use ebb_engine::stack_order::group::Status as GroupStatus;
 use ebb_engine::sweep::failures::Failures;
@@ -48,6 +49,7 @@ fn every_stored_object_of_every_release_opens_whole() {
             _ if file.contains("/ebb/runs/") => json!(migrate::run_record(&body).unwrap()),
             _ if file.contains("/ebb/kept/") => json!(Kept::parse(&body).unwrap()),
             _ if file.contains("/ebb/leftovers/") => json!(migrate::leftovers(&body).unwrap()),
+            _ if file.contains("/ebb/previews/") => json!(Records::parse(&file, &body).unwrap()),
             _ if file.contains("/ebb/rows/") => parsed(Life::parse(&body).unwrap().to_json().as_bytes()),
             _ if file.contains("/ebb/results/") => json!(serde_json::from_slice::<TaskResult>(&body).unwrap()),
             _ if file.contains("/ebb/answers/") => json!(Answer::parse(&body).unwrap()),

@@ -160,7 +160,10 @@ pub(super) async fn renew_stuck(sweep: &Sweep, outcome: &mut LocationOutcome, bu
     let has_list = |result: &StackResult| sweep.is_of_leftovers() || !result.still_in_aws.is_empty();
     let has_run = rows.filter(|row| row.result.as_ref().is_some_and(|result| !result.is_spared() && has_list(result)));
     let runs: Vec<Run> = has_run
-        .map(|row| Run { options: sweep.options_in(n), ..run_of(sweep, location, found, &row.stack, &row.region) })
+        .map(|row| Run {
+            options: sweep.options_for(n, &row.stack, &row.region),
+            ..run_of(sweep, location, found, &row.stack, &row.region)
+        })
         .collect();
     let keys: Vec<_> = runs.iter().map(Run::key).collect();
     let reads: Vec<_> = keys.iter().map(|key| leftovers::read(bucket, key)).collect();
@@ -242,7 +245,8 @@ impl Lists<'_> {
 
     /// Returns the dry run with which the sweep examines the leftovers of this stack.
     fn run(&self, stack: &StackRef) -> Run {
-        let (options, denied_options) = (self.sweep.options_in(self.n), self.deps.guardrails.denied_options.clone());
+        let options = self.sweep.options_for(self.n, &stack.stack, &stack.region);
+        let denied_options = self.deps.guardrails.denied_options.clone();
         Run { options, denied_options, ..run_of(self.sweep, self.location, self.found, &stack.stack, &stack.region) }
     }
 }

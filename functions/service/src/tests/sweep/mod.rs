@@ -10,6 +10,7 @@ mod objections;
 mod plan;
 mod previews;
 mod problems;
+mod pull_requests;
 mod pushes;
 mod reads;
 mod shared_folders;

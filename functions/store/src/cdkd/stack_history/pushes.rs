@@ -91,6 +91,19 @@ impl KnownRuns {
         None
     }
 
+    /// Returns when each push of the stack has started, without the runs whose events cannot be read.
+    pub async fn all_pushes(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef) -> Vec<Millis> {
+        let files = files.for_stack(stack);
+        let ends = crate::at_once(files.iter().map(|file| self.end_of(bucket, &file.object))).await;
+        let mut starts = Vec::new();
+        for (file, end) in files.iter().zip(ends) {
+            if end.is_some_and(|end| !matches!(end, PushEnd::Unread(_))) {
+                starts.extend(file.started_at());
+            }
+        }
+        starts
+    }
+
     /// Returns how the run in this file has ended, from memory if it can. `None` if it is no push or the file is gone.
     async fn end_of(&self, bucket: &dyn Bucket, file: &ListedObject) -> Option<PushEnd> {
         let name = format!("{}/{} {}", bucket.name(), file.key, file.etag);

@@ -1,0 +1,119 @@
+//! What Ebb knows about the stacks of one preview.
+
+use std::collections::BTreeSet;
+
+use ebb_model::{Millis, StackRef};
+use serde::{Deserialize, Serialize};
+
+use crate::leftovers::remains::Remainder;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Preview {
+    pub number: u64,
+    pub stacks: Vec<PreviewStack>,
+    /// It is empty unless the question has asked for leftovers.
+    pub leftovers: Vec<ListOfLeftovers>,
+}
+
+/// A stack in one region.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PreviewStack {
+    pub stack: StackRef,
+    /// All pull requests whose patterns it fits.
+    pub numbers: BTreeSet<u64>,
+    /// `None` if Ebb cannot read its state or its events.
+    pub last_push_at: Option<Millis>,
+    /// The starts of its earlier pushes, if the question has asked for them.
+    pub pushes: Vec<Millis>,
+    pub lock: Option<Lock>,
+    pub keep: Option<Keep>,
+    pub has_termination_protection: bool,
+    /// When a sweep last tried to delete it, and left it.
+    pub failed_at: Option<Millis>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Lock {
+    pub holder: String,
+    /// `false` if Ebb cannot read it. Only a person removes such a lock.
+    pub expires: bool,
+    pub is_of_ebb: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Keep {
+    /// Its last minute. `None` if Ebb cannot read the keep, which then never expires.
+    pub until: Option<Millis>,
+    pub who: String,
+}
+
+/// A stack of the preview whose teardowns have left something in AWS.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ListOfLeftovers {
+    pub stack: StackRef,
+    /// Whether its name also fits another pull request.
+    pub is_ambiguous: bool,
+    pub has_data: bool,
+    /// It is empty unless the question has given the dates of the pull request.
+    pub remains: Vec<Remainder>,
+}
+
+/// Another repository has reported that one of the stacks belongs to its own pull request, which is in use.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenElsewhere {
+    pub stack: StackRef,
+    pub repository: String,
+    pub number: u64,
+    /// When that ends, unless the repository reports again.
+    pub until: Millis,
+}
+
+impl Preview {
+    /// Returns the stacks that fit no other number. One that fits two may be that of the other pull request.
+    pub fn own_stacks(&self) -> impl Iterator<Item = &PreviewStack> {
+        self.stacks.iter().filter(|stack| !stack.is_ambiguous())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.stacks.is_empty() && self.leftovers.is_empty()
+    }
+
+    /// Returns all that a record of this preview names: its stacks, and those that have only leftovers.
+    pub fn names(&self) -> BTreeSet<StackRef> {
+        let with_state = self.stacks.iter().map(|stack| stack.stack.clone());
+        with_state.chain(self.leftovers.iter().map(|list| list.stack.clone())).collect()
+    }
+
+    pub fn has(&self, stack: &StackRef) -> bool {
+        self.stacks.iter().any(|own| own.stack == *stack)
+    }
+
+    /// When a sweep last left one of its stacks.
+    pub fn failed_at(&self) -> Option<Millis> {
+        self.stacks.iter().filter_map(|stack| stack.failed_at).max()
+    }
+}
+
+impl PreviewStack {
+    /// Returns a stack of which only the name is known.
+    pub fn named(stack: StackRef, numbers: BTreeSet<u64>) -> PreviewStack {
+        PreviewStack {
+            stack,
+            numbers,
+            last_push_at: None,
+            pushes: Vec::new(),
+            lock: None,
+            keep: None,
+            has_termination_protection: false,
+            failed_at: None,
+        }
+    }
+
+    pub fn is_ambiguous(&self) -> bool {
+        self.numbers.len() > 1
+    }
+}

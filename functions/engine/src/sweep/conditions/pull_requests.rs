@@ -1,0 +1,69 @@
+//! What GitHub's answers mean for a sweep. They only spare stacks.
+//!
+//! For a sweep by age, "seen open" counts as a deployment. For example, a sweep takes what is older than 14 days, and the workflow
+//! last saw pull request 42 open on 1 March. Its stacks are due on 15 March at the earliest, however old their deployment is.
+
+use ebb_model::cdkd::history::PushEnd;
+use ebb_model::pull_request::KEEP_LABEL;
+use ebb_model::time::words::day_and_time;
+use ebb_model::{Millis, Refusal, Result};
+
+use crate::previews::closed::ClosedPreviews;
+use crate::previews::records::Record;
+use crate::sweep::Tree;
+use crate::sweep::tree::Facts;
+
+/// What the record of a pull request adds to the age of a stack.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SeenInUse {
+    number: u64,
+    at: Option<Millis>,
+    grace_until: Option<Millis>,
+}
+
+impl SeenInUse {
+    pub fn from_record(record: &Record) -> SeenInUse {
+        SeenInUse { number: record.number, at: record.in_use_at, grace_until: record.grace_until }
+    }
+}
+
+impl Facts {
+    /// Says why a pull request spares the stack at `now` from a sweep that takes it after `period` seconds.
+    pub(super) fn spared_by_pull_request(&self, period: u64, now: Millis) -> Option<String> {
+        let mut latest: Option<(Millis, String)> = None;
+        for SeenInUse { number, at, grace_until } in &self.pull_requests {
+            let by_use = at.map(|at| {
+                let why = format!("pull request {number} was open or had the label {KEEP_LABEL} on {} UTC", day_and_time(at));
+                (at.saturating_add(period.saturating_mul(1000)), why)
+            });
+            let by_grace = grace_until.map(|until| (until, format!("pull request {number} is closed, but within its grace")));
+            latest = latest.max(by_use).max(by_grace);
+        }
+        let (until, why) = latest?;
+        (until > now).then(|| format!("{why}, so it is due on {} UTC", day_and_time(until)))
+    }
+}
+
+impl Tree {
+    /// Refuses a stack that is not as `ebb previews delete` has judged it. A reopened pull request may have deployed it since.
+    pub(super) fn check_as_judged(&self, closed: &ClosedPreviews) -> Result<()> {
+        let Some((_, judged)) = closed.find(&self.stack, &self.region) else {
+            return Err(Refusal::DeployedAgain.because("it was not among the stacks that are due"));
+        };
+        let Ok(facts) = &self.facts else { return Ok(()) };
+        if facts.is_list {
+            return Ok(());
+        }
+        let mut pushed_at = facts.deployed_at.unwrap_or(0);
+        if let Some(push) = facts.pushes.own.as_ref().filter(|push| push.started_at > judged.last_push_at) {
+            if let PushEnd::Unread(why) = &push.end {
+                return Err(why.run_result.because(format!("Ebb cannot tell when it was last deployed: {}", why.message)));
+            }
+            pushed_at = pushed_at.max(push.started_at);
+        }
+        if pushed_at > judged.last_push_at {
+            return Err(Refusal::DeployedAgain.because(format!("it was deployed again on {} UTC", day_and_time(pushed_at))));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,43 @@
+//! The mails about closed previews. One that stays sends one mail, and not one in each night in which its teardown fails again.
+
+use ebb_engine::sweep::SweepRequest;
+use ebb_model::{RunResult, text};
+use serde_json::{Value, json};
+
+use super::kind::MailKind;
+use super::subject::subject_line;
+use super::{Notification, Subject};
+
+/// Leaves room for a dozen stacks, each with its cause and its commands.
+const LONGEST_MESSAGE: usize = 16 * 1024;
+
+/// Returns the input for the state machine that sends mails. It has no event, because no execution has ended.
+pub fn attention_mail(app: &str, repository: &str, number: u64, account: &str, message: &str) -> Value {
+    let repository = text::brief(repository, 255);
+    let lines = Vec::from_iter(text::cut(message, LONGEST_MESSAGE).lines().map(text::display));
+    json!({
+        "subject": subject_line(&format!("{app}: {repository}"), &format!("the preview of pull request {number} needs attention")),
+        "text": format!(
+            "This needs attention.\n\n{}\n\nRepository: {repository}\nAccount: {account}\n\nEbb sends no further mail about this \
+             preview, unless the cause changes.\n",
+            lines.join("\n")
+        ),
+        "attributes": MailKind::Attention.attributes([]),
+    })
+}
+
+/// Says whether this mail is not sent, because `ebb previews delete` has started the sweep with this input, and reports itself
+/// what stays. A sweep that has crashed or was stopped still sends its mail.
+pub fn is_left_to_command(notification: &Notification, sweep_input: &str) -> bool {
+    let closed = SweepRequest::parse(sweep_input).ok().and_then(|request| request.select?.closed);
+    let Some(closed) = closed else { return false };
+    let result = notification.detail.result;
+    if matches!(notification.detail.subject, Subject::Sweep(_)) && matches!(result, RunResult::Error | RunResult::Interrupted) {
+        return false;
+    }
+    match result {
+        // The warnings of a teardown are about what it has left, and the command goes on to delete that.
+        RunResult::Deleted | RunResult::LeftoversDeleted => closed.deletes_everything && MailKind::Attention.is_in(notification),
+        _ => true,
+    }
+}

@@ -1,0 +1,189 @@
+//! The verdicts for a preview that was due.
+
+use ebb_engine::leftovers::remains::{Remainder, Standing};
+use ebb_engine::previews::Preview;
+use ebb_engine::previews::records::Attention;
+use ebb_model::id::nesting;
+use ebb_model::request::flags::with_flags;
+use ebb_model::{RunResult, StackRef, text};
+
+use super::stays::ambiguities;
+use super::{Level, Outcome, Swept, Verdict, Words, stack_in_words};
+use crate::command::Verb;
+
+const WAY_OUT: &str = "Remove the cause, set an option such as --delete-data or --remove-protection, or use ebb destroy.";
+/// A job's annotation and a comment name so many leftovers.
+pub(super) const MOST_NAMED: usize = 10;
+
+impl Words {
+    pub fn due(&self) -> Verdict {
+        Verdict::new(Outcome::Due, "is due: the next run deletes it")
+    }
+
+    pub fn gone(&self) -> Verdict {
+        Verdict::new(Outcome::Gone, "has nothing to delete")
+    }
+
+    pub fn not_found(&self) -> Verdict {
+        let failed = Verdict::unanswered(RunResult::StackNotFound, "No stack fits the patterns with this number.");
+        Verdict { headline: "has no stack".to_owned(), ..failed }
+    }
+
+    /// For a preview that has become due since the plan that a person has agreed to.
+    pub fn not_in_plan(&self) -> Verdict {
+        let skipped = Verdict::new(Outcome::Busy, "is skipped: the plan did not delete it");
+        Verdict { is_undecided: true, ..skipped.saying(Level::Warning, "Run the command again.") }
+    }
+
+    /// For leftovers whose number is no pull request of this repository.
+    pub fn without_pull_request(&self, preview: &Preview) -> Verdict {
+        let details = "GitHub finds no pull request with this number, so its leftovers are another repository's.";
+        Verdict {
+            commands: self.to_see_leftovers(preview),
+            is_undecided: true,
+            ..Verdict::new(Outcome::Doubtful, "has only leftovers, which stay").saying(Level::Warning, details)
+        }
+    }
+
+    /// The stacks are gone, and the run was not to delete their leftovers.
+    pub fn deleted(&self, swept: &Swept) -> Verdict {
+        let deleted = self.success();
+        if swept.not_deleted.is_empty() {
+            return deleted;
+        }
+        let headline = format!("{}, but something stays in AWS", deleted.headline);
+        Verdict { headline, ..deleted.saying(Level::Warning, format!("Ebb warns: {}", swept.not_deleted.join(" "))) }
+    }
+
+    pub fn success(&self) -> Verdict {
+        match self.is_plan {
+            true => Verdict { result: RunResult::DryRun, ..Verdict::new(Outcome::WouldBeDeleted, "would be deleted") },
+            false => Verdict { result: RunResult::Deleted, ..Verdict::new(Outcome::Deleted, "is deleted") },
+        }
+    }
+
+    /// The end of `--delete-everything`. `has_deleted` says whether this run has deleted a stack or a leftover, or would.
+    pub fn with_leftovers(&self, preview: &Preview, swept: &Swept, has_deleted: bool) -> Verdict {
+        let mut sentences = Vec::new();
+        let mut is_stuck = false;
+        for list in preview.leftovers.iter().filter(|list| !swept.held.contains(&list.stack)) {
+            let is_unexpected =
+                |one: &&Remainder| one.standing.needs_attention() || !self.is_plan && !one.standing.stays_on_purpose();
+            for one in list.remains.iter().filter(is_unexpected) {
+                is_stuck |= !list.is_ambiguous && matches!(one.standing, Standing::Stuck | Standing::Deletable);
+                let why = match &one.why {
+                    _ if list.is_ambiguous => "its stack also fits another pull request".to_owned(),
+                    Some(why) => text::display(&with_flags(why)),
+                    None => why_it_stays(one.standing).to_owned(),
+                };
+                sentences.push(format!("The {} of {} stays: {why}.", remainder_in_words(one), stack_in_words(&list.stack)));
+            }
+        }
+        is_stuck |= swept.failure.is_some();
+        let end = if has_deleted { self.success() } else { self.gone() };
+        if sentences.is_empty() && !is_stuck {
+            return end;
+        }
+        let problems = if is_stuck { swept.problems.join(" ") } else { String::new() };
+        let details = format!("{} {problems}", text::first(&sentences, MOST_NAMED, " ")).trim().to_owned();
+        let verdict = match (is_stuck, has_deleted) {
+            (true, _) => {
+                let failed = Verdict::failed(swept.failure.unwrap_or(RunResult::Partial), details);
+                Verdict { headline: "has leftovers that need attention".to_owned(), ..failed }
+            }
+            (false, true) => Verdict {
+                headline: format!("{}, but something stays in AWS", end.headline),
+                ..end.saying(Level::Warning, details)
+            },
+            (false, false) => Verdict::new(Outcome::Doubtful, "has only leftovers, which stay").saying(Level::Warning, details),
+        };
+        Verdict { commands: self.to_see_leftovers(preview), attention: Some(Attention::Leftovers), ..verdict }
+    }
+
+    fn to_see_leftovers(&self, preview: &Preview) -> Vec<crate::command::NextCommand> {
+        let lists = preview
+            .leftovers
+            .iter()
+            .filter(|list| list.remains.is_empty() || list.remains.iter().any(|one| !one.standing.stays_on_purpose()));
+        lists
+            .flat_map(|list| self.commands("To see the leftovers, and how to delete them", Verb::Leftovers, [&list.stack]))
+            .collect()
+    }
+
+    /// `judged` is the preview before its teardown, and `now` what is left of it. Both are the same for a plan.
+    pub fn not_deleted(&self, judged: &Preview, now: &Preview, swept: &Swept, spared: &[StackRef]) -> Verdict {
+        let mut sentences = swept.problems.clone();
+        for stack in spared {
+            let name = stack_in_words(stack);
+            sentences.push(format!("{name} has terminationProtection. To delete it, set --remove-protection."));
+        }
+        if swept.has_way_out {
+            sentences.push(WAY_OUT.to_owned());
+        }
+        sentences.extend(ambiguities(now));
+        for left in &now.stacks {
+            let name = stack_in_words(&left.stack);
+            match judged.stacks.iter().find(|before| before.stack == left.stack) {
+                None if nesting::is_nested(&left.stack.stack) => sentences.push(format!(
+                    "The nested stack {name} has outlived its parent. Delete it with ebb destroy and --allow-nested-child."
+                )),
+                None => sentences.push(format!("{name} was created meanwhile. Run the job again.")),
+                Some(before) if left.last_push_at > before.last_push_at => {
+                    sentences.push(format!("{name} was deployed again meanwhile. Run the job again."));
+                }
+                Some(_) => {}
+            }
+        }
+        if sentences.is_empty() {
+            sentences.push("Its teardown has ended without a result. ebb history says what has happened.".to_owned());
+        }
+        let failed = Verdict::failed(swept.failure.unwrap_or(RunResult::Refused), sentences.join(" "));
+        let headline = if self.is_plan { "would stay, and needs attention".to_owned() } else { failed.headline.clone() };
+        Verdict { headline, commands: swept.commands.clone(), ..failed }
+    }
+
+    /// The pull request was reopened after its teardown had started. `lost` says what that has deleted.
+    pub fn reopened(&self, now: &Preview, lost: Option<String>, is_whole: bool) -> Verdict {
+        let mut reopened = Verdict::new(Outcome::Reopened, "was reopened during its teardown");
+        if lost.is_none() && is_whole {
+            return reopened.saying(Level::Warning, "Ebb has deleted nothing of it.");
+        }
+        let with_data = Vec::from_iter(now.leftovers.iter().filter(|list| list.has_data).map(|list| &list.stack));
+        let next = match with_data.is_empty() {
+            true => "Deploy the whole preview again.",
+            false => {
+                "Its retained data is left, and a plain deployment can fail at that. ebb restore brings the stacks back with it."
+            }
+        };
+        let lost = lost.unwrap_or_else(|| "Ebb has deleted no whole stack.".to_owned());
+        let rest = if is_whole { "" } else { " A stack may be deleted in part." };
+        reopened.result = RunResult::Deleted;
+        reopened.commands = self.commands("To restore it", Verb::Restore, with_data);
+        Verdict { public: next, ..reopened.saying(Level::Warning, format!("{lost}{rest} {next}")) }
+    }
+
+    /// Someone has kept or labelled the preview after its teardown had started.
+    pub fn stays_in_part(&self, stays: Verdict, lost: &str) -> Verdict {
+        let details = format!("That came during the teardown. {lost} The first run after it has ended deletes the rest.");
+        stays.saying(Level::Warning, details)
+    }
+}
+
+/// `table Orders`.
+pub(super) fn remainder_in_words(one: &Remainder) -> String {
+    let name = one.id.split_once('/').map_or(one.id.as_str(), |(_, logical_id)| logical_id);
+    text::display(&format!("{} {name}", one.noun))
+}
+
+pub(super) fn why_it_stays(standing: Standing) -> &'static str {
+    match standing {
+        Standing::PendingDeletion => "AWS deletes it after its waiting period",
+        Standing::Saved => "someone has saved it, or data that needs it",
+        Standing::Needed => "something else needs it",
+        Standing::ForAccount => "it serves the whole account",
+        Standing::AwsBackups => "AWS retains these backups",
+        Standing::OtherDates => "its dates do not fit this pull request",
+        Standing::Unproven => "Ebb cannot prove that it is the preview's",
+        Standing::Deletable | Standing::Stuck => "Ebb could not delete it",
+    }
+}

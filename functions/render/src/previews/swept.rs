@@ -1,0 +1,131 @@
+//! Takes from the output of a sweep what concerns one of its previews.
+
+use std::collections::BTreeSet;
+
+use ebb_engine::sweep::select::{ByItself, Excluded};
+use ebb_engine::sweep::summary::{StackReport, SweepOutput, WarningGroup};
+use ebb_model::{Refusal, RunResult, StackRef, WarningKind, root_of, text};
+
+use super::{Deleted, stack_in_words};
+use crate::advice::sweep::Commands;
+use crate::command::NextCommand;
+use crate::view::said;
+
+#[derive(Clone, Debug, Default)]
+pub struct Swept {
+    /// The sweep's result, if this preview has a part in its failure.
+    pub(super) failure: Option<RunResult>,
+    /// Whole sentences that say why stacks stay.
+    pub(super) problems: Vec<String>,
+    /// Whether a flag or a person could mend one of them.
+    pub(super) has_way_out: bool,
+    pub(super) commands: Vec<NextCommand>,
+    /// The warnings about what stays in AWS although no state records it.
+    pub(super) not_deleted: Vec<String>,
+    pub warnings: Vec<String>,
+    pub reports: Vec<String>,
+    /// The stacks that it has deleted, or that a dry run would, and those of which it has deleted data.
+    pub deleted: Vec<Deleted>,
+    /// The stacks for which nothing is left to do.
+    pub done: BTreeSet<StackRef>,
+    /// The stacks that a keep or a guardrail holds.
+    pub held: BTreeSet<StackRef>,
+    /// Whether a stack stays only for another teardown of Ebb, or for an answer of GitHub that was too old.
+    pub may_be_race: bool,
+}
+
+impl Swept {
+    /// `stacks` are those of the preview. A nested stack that outlives one of them counts, too.
+    pub fn for_stacks(output: &SweepOutput, stacks: &BTreeSet<StackRef>, commands: Option<&Commands>) -> Swept {
+        let is_own =
+            |name: &str, region: &str| stacks.iter().any(|own| root_of(&own.stack) == root_of(name) && own.region == region);
+        let mut swept = Swept::default();
+        let mut has_part_in_failure = false;
+        for stack in output.stacks.iter().filter(|stack| is_own(&stack.stack, &stack.region)) {
+            swept.add_chosen(stack, output.dry_run, commands);
+            has_part_in_failure |= !stack.is_done() && !stack.is_spared();
+        }
+        for stack in output.excluded.iter().filter(|stack| is_own(&stack.stack, &stack.region)) {
+            swept.add_excluded(stack, commands);
+            has_part_in_failure |= stack.problem.is_some();
+        }
+        // Ebb has then refused the whole sweep, or it has crashed or was stopped.
+        let is_general = output.exit_code != 0 && !matches!(output.result, RunResult::Partial | RunResult::DryRun);
+        let unread =
+            output.locations.iter().find(|location| location.error.is_some()).and_then(|location| location.message.as_ref());
+        if is_general || unread.is_some() {
+            swept.problems.push(said(unread.unwrap_or(&output.message)));
+        }
+        if output.exit_code != 0 && output.result != RunResult::DryRun && (has_part_in_failure || is_general || unread.is_some())
+        {
+            swept.failure = Some(output.result);
+        }
+        for group in &output.warning_groups {
+            swept.add_warning(group, stacks);
+        }
+        swept
+    }
+
+    /// Says whether a teardown may have deleted a part of a stack.
+    pub fn has_failed(&self) -> bool {
+        self.failure.is_some()
+    }
+
+    fn add_chosen(&mut self, report: &StackReport, is_plan: bool, commands: Option<&Commands>) {
+        let stack = StackRef { stack: report.stack.clone(), region: report.region.clone() };
+        let data = if is_plan { &report.lost_data } else { &report.deleted_data };
+        if !data.is_empty() && (!is_plan || report.is_done()) {
+            let names = data.iter().map(|name| text::display(ebb_model::request::label::short_path(&stack.stack, name)));
+            self.deleted.push(Deleted { stack: stack.clone(), data: names.collect() });
+        }
+        if report.is_done() {
+            self.done.insert(stack);
+            return;
+        }
+        let why = report.why_left().unwrap_or_else(|| "it is not deleted".to_owned());
+        self.problems.push(format!("{}: {}", stack_in_words(&stack), said(&why)));
+        self.may_be_race |= matches!(report.refusal, Some(Refusal::PreviewInUse | Refusal::DeployedAgain))
+            || report.locked.as_ref().is_some_and(|locked| locked.teardown.is_some());
+        if report.refusal.is_some_and(|refusal| refusal == Refusal::Kept || refusal.is_guardrail()) {
+            self.held.insert(stack);
+        }
+        if !report.is_spared() {
+            self.has_way_out = true;
+            self.commands.extend(commands.map(|commands| commands.for_stack(report)).unwrap_or_default());
+            self.reports.extend(report.url.clone());
+        }
+    }
+
+    fn add_excluded(&mut self, excluded: &Excluded, commands: Option<&Commands>) {
+        let stack = StackRef { stack: excluded.stack.clone(), region: excluded.region.clone() };
+        self.problems.push(format!("{}: {}", stack_in_words(&stack), said(&excluded.reason)));
+        if excluded.problem.is_some() {
+            self.has_way_out = true;
+            self.commands.extend(commands.map(|commands| commands.for_problem(excluded)).unwrap_or_default());
+        } else if excluded.by_itself() == ByItself::Leaves {
+            self.held.insert(stack);
+        }
+    }
+
+    /// Adds a warning that names one of the `stacks`.
+    fn add_warning(&mut self, group: &WarningGroup, stacks: &BTreeSet<StackRef>) {
+        let is_named = stacks.iter().any(|own| group.stacks.contains(&format!("{} in {}", own.stack, own.region)));
+        let is_in_text =
+            group.count == 0 && group.text.split([' ', ',', ':']).any(|word| stacks.iter().any(|own| own.stack == word));
+        if group.kind == WarningKind::Unmatched || !is_named && !is_in_text {
+            return;
+        }
+        match group.kind {
+            WarningKind::NotDeleted => self.not_deleted.push(said(&group.text)),
+            // They are about a next deployment, and a closed pull request has none. A reopened one gets its own advice.
+            WarningKind::RetainedNames => {}
+            _ => self.warnings.push(said(&group.text)),
+        }
+    }
+
+    /// Returns the important warnings that more stacks have than the output names, so that no preview may show them.
+    pub fn shared_warnings(output: &SweepOutput) -> Vec<String> {
+        let is_cut = |group: &&WarningGroup| group.count > group.stacks.len() && group.kind != WarningKind::RetainedNames;
+        output.warning_groups.iter().filter(is_cut).map(|group| said(&group.in_words())).collect()
+    }
+}

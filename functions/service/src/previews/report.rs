@@ -1,0 +1,92 @@
+//! Stores what a run of `ebb previews delete` has seen, and sends one mail for a preview that has begun to need attention.
+
+use std::collections::BTreeSet;
+
+use ebb_api::previews::{Need, Report, Seen};
+use ebb_engine::previews::records::{self, Attention, Record, Records};
+use ebb_model::{Millis, Result, text};
+use ebb_render::mail::previews::attention_mail;
+use ebb_store::{at_once, previews};
+use serde_json::json;
+
+use crate::overview::OverviewDeps;
+use crate::overview::site::Site;
+
+/// Returns a warning for each mail that could not be sent. The next report tries that mail again.
+pub async fn report(site: &Site, report: &Report, deps: &OverviewDeps) -> Result<Vec<String>> {
+    let now = deps.services.clock.now();
+    let (mut warnings, mut unsent) = (Vec::new(), BTreeSet::new());
+    let new = new_needs(site, report).await?;
+    let mails: Vec<_> = new.iter().map(|need| send_mail(need, site, report, deps)).collect();
+    for (need, sent) in new.iter().zip(at_once(mails).await) {
+        if let Err(error) = sent {
+            unsent.insert(need.seen.number);
+            warnings.push(format!("Ebb could not send the mail about pull request {}: {}", need.seen.number, error.message));
+        }
+    }
+    let edit = |records: &mut Records| note(records, report, &unsent, now);
+    previews::change(&*site.bucket, &*deps.services.clock, &site.prefix, &report.repository, edit).await?;
+    Ok(warnings)
+}
+
+/// A preview that needs attention for another cause than its record has.
+struct NewNeed<'a> {
+    seen: &'a Seen,
+    cause: Attention,
+    message: &'a str,
+}
+
+async fn new_needs<'a>(site: &Site, report: &'a Report) -> Result<Vec<NewNeed<'a>>> {
+    let mut needs = Vec::new();
+    for seen in &report.seen {
+        if let Need::Attention { cause, message } = &seen.need {
+            needs.push(NewNeed { seen, cause: *cause, message });
+        }
+    }
+    if !needs.is_empty()
+        && let Some(stored) = previews::read(&*site.bucket, records::key(&site.prefix, report.repository.id)).await?
+    {
+        needs.retain(|need| stored.find(&report.scope, need.seen.number).is_none_or(|old| old.attention != Some(need.cause)));
+    }
+    Ok(needs)
+}
+
+/// Starts the state machine that sends mails. Its execution is named after the close and the cause, so that two runs at the same
+/// time send one mail.
+async fn send_mail(need: &NewNeed<'_>, site: &Site, report: &Report, deps: &OverviewDeps) -> Result<()> {
+    let Some(topic) = deps.guardrails.result_topic.as_deref().filter(|topic| !topic.is_empty()) else { return Ok(()) };
+    let NewNeed { seen, cause, message } = need;
+    let about = json!([site.bucket.name(), site.prefix, report.repository.id, report.scope, seen.state, cause]);
+    let digest: String = text::digest(about.to_string().as_bytes()).chars().take(24).collect();
+    let notification = attention_mail(deps.settings.app(), &report.repository.name, seen.number, &site.account, message);
+    let input = json!({"topic": topic, "notification": notification});
+    deps.machines.start_notification(&format!("pull-request-{}-{digest}", seen.number), &input).await
+}
+
+/// Applies the report to the records. A preview whose mail is `unsent` keeps its earlier cause, so that the mail is tried again.
+fn note(records: &mut Records, report: &Report, unsent: &BTreeSet<u64>, now: Millis) {
+    let Report { repository, scope, is_night, seen, gone } = report;
+    records.repository.name = text::brief(&repository.name, 255);
+    if *is_night {
+        records.nights.insert(scope.clone(), now);
+    }
+    records.previews.retain(|record| record.scope != *scope || !gone.contains(&record.number));
+    for seen in seen {
+        let attention = match &seen.need {
+            Need::Attention { cause, .. } if !unsent.contains(&seen.number) => Some(*cause),
+            Need::Nothing => None,
+            Need::Attention { .. } | Need::AsBefore => records.find(scope, seen.number).and_then(|old| old.attention),
+        };
+        records.note(Record {
+            scope: scope.clone(),
+            number: seen.number,
+            stacks: seen.stacks.clone(),
+            state: seen.state,
+            is_labelled: seen.is_labelled,
+            seen_at: now.saturating_sub(seen.age),
+            in_use_at: None,
+            grace_until: seen.grace_until,
+            attention,
+        });
+    }
+}

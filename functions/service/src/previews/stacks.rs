@@ -1,0 +1,42 @@
+//! Adds to the list of stacks what the workflows have reported about their pull requests.
+
+use ebb_api::list::{ListedStack, Next};
+use ebb_api::previews::PullRequestOfStack;
+use ebb_engine::previews::records::{ByStack, Records};
+use ebb_model::{Millis, StackRef};
+
+/// Gives each stack its pull request. A schedule's date is dropped if the workflow's next night comes before it, because that
+/// night deletes the stack, or sees it in use and so puts the date off.
+pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now: Millis) {
+    let by_stack = ByStack::new(all);
+    for stack in stacks {
+        let found = by_stack.about(&StackRef { stack: stack.stack.clone(), region: stack.region.clone() });
+        // An open pull request spares the stack from the close in another repository.
+        let Some((records, record)) = found.into_iter().max_by_key(|(_, record)| (record.is_in_use(), record.seen_at)) else {
+            continue;
+        };
+        let attention = if stack.is_kept() { None } else { record.attention };
+        let due_at = record.grace_until.max(stack.kept_until()).unwrap_or(0);
+        let night = records.night_after(&record.scope, if record.is_in_use() { now } else { due_at }, now);
+        let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
+        let goes_at = if record.is_in_use() || record.attention.is_some() || is_held { None } else { night };
+        let comes_at = if record.is_in_use() { night } else { goes_at };
+        if let (Some(Next::Scheduled { at, announced_at, .. }), Some(comes_at)) = (&stack.next, comes_at)
+            && comes_at < announced_at.unwrap_or(*at)
+        {
+            let why = format!("the workflow for pull request {} comes before each schedule", record.number);
+            stack.next = Some(Next::Stays { why, is_problem: false });
+        }
+        stack.pull_request = Some(PullRequestOfStack {
+            number: record.number,
+            repository: records.repository.name.clone(),
+            state: record.state,
+            is_labelled: record.is_labelled,
+            seen_at: record.seen_at,
+            is_recent: record.is_recent(now),
+            has_nights: night.is_some(),
+            goes_at,
+            attention,
+        });
+    }
+}
