@@ -173,7 +173,7 @@ def test_a_keep_of_one_stack_saves_the_whole_preview_until_it_ends(team, ebb):
     assert ebb("keep", api.name, "--until", f"{until_day:%Y-%m-%d}", "--who", "<b>ana").code == 0
     job = team.run("pull_request", 42)
     assert (job.code, job.outcomes, exist(data, api)) == (0, {42: "kept"}, [True, True])
-    assert f"is kept until {until_day.day} {until_day:%b %Y}" in job.summary and "<b>" not in job.summary
+    assert f"is kept until {until_day:%a}, {until_day.day} {until_day:%b %Y}" in job.summary and "<b>" not in job.summary
     assert ebb("release", api.name).code == 0
     assert team.run("schedule").outcomes == {42: "deleted"} and exist(data, api) == [False, False]
 

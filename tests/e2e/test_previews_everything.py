@@ -65,17 +65,27 @@ def test_a_renamed_table_and_what_a_cancelled_first_deployment_has_made_go_too(t
     # Its lock would last for half an hour.
     assert team.ebb("unlock", f"{team.name}-pr-42-Jobs", "--yes").code == 0 and len(tables_of(team)) == 3
     job = team.run("pull_request", 42)
-    assert (job.code, job.outcomes, tables_of(team)) == (0, {42: "deleted"}, [])
+    # The events have no name for the table whose create was running at the cancellation.
+    assert (job.code, job.outcomes, tables_of(team)) == (0, {42: "deleted"}, [f"{team.name}-pr-42-Jobs-OrdersA9B65338"])
+    [warning] = job.annotations("warning")
+    assert "a deployment began to create it, and its name is unknown" in warning
     assert team.app.emulator.client("sqs").list_queues(QueueNamePrefix=f"{team.name}-").get("QueueUrls", []) == []
     assert team.app.emulator.client("kms").describe_key(KeyId=key)["KeyMetadata"]["KeyState"] == "PendingDeletion"
 
 
-def test_a_night_takes_the_leftovers_of_a_stack_that_is_gone_but_neither_saved_ones_nor_those_of_an_older_42(team):
-    own, older = with_retained_tables(team, "42-Data", "Orders", "Saved"), with_retained_tables(team, "42-Blog", "Posts", days=20)
-    assert team.ebb("save", own.name, "Saved").code == 0
-    assert team.ebb("destroy", own.name, older.name, "--yes").code == 0 and len(tables_of(team)) == 3
-    assert list(team.run("schedule").outcomes) == [42]
-    assert (own.survivors(), older.survivors()) == (["Saved"], ["Posts"])
+def test_a_night_takes_the_leftovers_of_a_stack_that_is_gone_but_neither_saved_ones_nor_those_of_an_older_namesake(team):
+    team.pull(42, closed_days_ago=0, is_merged=True, opened_days_ago=20 * 365)
+    own, older = f"{team.name}-pr-42-Data", f"{team.name}-pr-43-Data"
+    for stack in (own, older):
+        replay(team.app, "renamed", stack)
+    assert team.ebb("save", own, "Purchases").code == 0
+    assert team.ebb("destroy", own, older, "--yes").code == 0 and len(tables_of(team)) == 4
+    # This repository's 43 is opened only now, so the stack of that name was another one's.
+    team.pull(43, closed_days_ago=0, is_merged=True, opened_days_ago=0)
+    for outcomes in ({42: "deleted", 43: "doubtful"}, {43: "doubtful"}):
+        job = team.run("schedule")
+        assert (job.code, job.outcomes) == (0, outcomes)
+        assert sorted(table[:-8] for table in tables_of(team)) == [f"{own}-Purchases", f"{older}-Orders", f"{older}-Purchases"]
 
 
 def test_a_saving_outlasts_the_close_and_termination_protection_needs_its_own_input(team):

@@ -12,7 +12,6 @@ import pytest
 
 from app import ACCOUNT, REGION, App
 from emulator import Emulator, seed, until
-from mails import Mailbox, kind
 from preview_team import ago, exist, new_team
 from reference_preview import days_ago
 
@@ -41,17 +40,24 @@ def team(app, tmp_path, name):
 
 
 @pytest.fixture
-def attention(team, topic):
-    """Returns a function that waits for the mails of a job, and returns the texts of all that ask for attention to the team's stacks."""
-    app, mailbox, mails = team.app, Mailbox(team.app.emulator, topic, name=team.name), []
+def attention(team):
+    """Returns a function that waits for the mails of a job, and returns the texts of all that ask for attention to the team's stacks.
+
+    An emulator that checks rights delivers no mail to a queue, so this reads what the state machine has published."""
+    app = team.app
+
+    def published():
+        for one in app.emulator.executions(app.outputs["NotifyStateMachineArn"]):
+            mail = app.emulator.describe(one["executionArn"])["output"]
+            if not mail.get("skipsMail") and mail["attributes"]["kind"]["StringValue"] == "attention":
+                yield f"{mail['subject']}\n{mail['text']}"
 
     def texts(job):
         for execution in {entry["execution"] for entry in job.previews.values() if "execution" in entry}:
             app.notification(execution)
         app.wait_for_keepers()
         until(lambda: all(one["status"] != "RUNNING" for one in app.emulator.executions(app.outputs["NotifyStateMachineArn"])))
-        mails.extend(f"{mail['Subject']}\n{mail['Message']}" for mail in mailbox.take_all() if kind(mail) == "attention")
-        return [mail for mail in mails if team.name in mail]
+        return [mail for mail in published() if team.name in mail]
 
     return texts
 

@@ -10,11 +10,12 @@ import pytest
 from app import App
 from emulator import Emulator, seed
 from other_account import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
+from preview_team import new_team
 from stored_objects import RELEASED
 from stored_states import run_executions
 
 # Names of stacks and resources are keys of these objects.
-MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states", "outputs"}
+MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states", "outputs", "nights"}
 
 
 def fields(value, path=""):
@@ -33,9 +34,9 @@ def form(key, stored):
 
 
 @pytest.fixture(scope="module")
-def objects():
-    """What the executions of d5b45fc store today, a teardown that retains a resource, a sweep that fails after its plan, and two
-    teardowns for another account."""
+def objects(tmp_path_factory):
+    """What the executions of d5b45fc store today, a teardown that retains a resource, a sweep that fails after its plan, two
+    teardowns for another account, and a night in which three previews stay."""
     with Emulator() as emulator:
         app = App.deployed(emulator, AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER)
         run_executions(app)
@@ -57,7 +58,12 @@ def objects():
         api.write()
         ordering = answer_to(app, OTHER, data.name, dryRun=True, goesWith=[api.name])
         assert [other["stack"] for other in ordering["output"]["neededBy"]] == [api.name]
-        own = {key: app.read(key) for key in app.keys("ebb/") if re.match(r"ebb/(runs|sweeps|leftovers|retained|index)/.*\.json$", key)}
+        with new_team(app, tmp_path_factory.mktemp("team"), "Shop") as team:
+            for number, closed_days_ago, deployed_days_ago in ((1, None, 2), (2, 0, 2), (3, 2, 11)):
+                team.pull(number, closed_days_ago)
+                team.deploy(f"{number}-Api", days=deployed_days_ago)
+            assert team.run("schedule").outcomes == {1: "open", 2: "waiting", 3: "doubtful"}
+        own = {key: app.read(key) for key in app.keys("ebb/") if re.match(r"ebb/(runs|sweeps|leftovers|retained|index|previews)/.*\.json$", key)}
         return own | {f"ebb/answers/{one['output']['runId']}.json": json.dumps(one).encode() for one in (answer, ordering)}
 
 
@@ -93,7 +99,7 @@ def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture(objects):
         record(RELEASED, objects)
     known = known_forms(RELEASED)
     today = {key: json.loads(body) for key, body in objects.items()}
-    assert {form(key, stored)[0] for key, stored in today.items()} == {"runs", "sweeps", "leftovers", "retained", "index", "answers"}
+    assert {form(key, stored)[0] for key, stored in today.items()} == {"runs", "sweeps", "leftovers", "retained", "index", "answers", "previews"}
     assert {"plan", "failures"} <= {form(key, stored)[1] for key, stored in today.items()}
     # The fields of a record depend on the timing of its run. `forms/` has them all.
     for key, stored in ((key, stored) for key, stored in today.items() if form(key, stored)[:2] != ("runs", "")):

@@ -52,3 +52,17 @@ pub(crate) fn when(at: Millis) -> String {
 pub(crate) fn ago(at: Millis) -> String {
     words::ago(at, now())
 }
+
+/// This module as a [`ebb_model::Clock`], for the client of GitHub.
+pub(crate) struct RealClock;
+
+#[async_trait::async_trait]
+impl ebb_model::Clock for RealClock {
+    fn now(&self) -> Millis {
+        now()
+    }
+
+    async fn sleep(&self, duration: Duration) {
+        tokio::time::sleep(duration).await;
+    }
+}

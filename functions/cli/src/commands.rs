@@ -3,7 +3,9 @@
 use clap::{Parser, Subcommand};
 
 use crate::args::Global;
-use crate::{doctor, history, keep, leftovers, list, report, restore, save, schedule, stop, sweep, teardown, unlock, watch};
+use crate::{
+    doctor, history, keep, leftovers, list, previews, report, restore, save, schedule, stop, sweep, teardown, unlock, watch,
+};
 
 const AFTER_HELP: &str = "\
 A flag that can be repeated also takes commas, except --tag and -c. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
@@ -44,6 +46,8 @@ pub(crate) enum Command {
     Unlock(unlock::UnlockArgs),
     /// Choose stacks by name, age or tag, and tear them down
     Sweep(sweep::SweepArgs),
+    /// List or delete the previews of pull requests
+    Previews(previews::PreviewsArgs),
     /// Add, list and remove schedules
     #[command(subcommand)]
     Schedule(schedule::ScheduleCommand),

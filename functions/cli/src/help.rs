@@ -47,6 +47,16 @@ const PAGES: &[Page] = &[
         &["dry-run", "yes", "older-than", "lifetime-tag", "tag", "exclude", "delete-data", "account"],
         ["sweep 'Demo-*' --older-than 3d --dry-run", "sweep --lifetime-tag ttl --exclude 'Shop*'"],
     ),
+    page(
+        "previews",
+        &["number", "grace", "repository"],
+        ["previews 'Shop-pr-{number}-*'", "previews delete 'Shop-pr-{number}-*'"],
+    ),
+    page(
+        "previews delete",
+        &["number", "dry-run", "yes", "grace", "delete-everything"],
+        ["previews delete 'Shop-pr-{number}-*' --dry-run", "previews delete 'Shop-pr-{number}-*' --number 42"],
+    ),
     page("schedule", &[], ["schedule add demos 'Demo-*' --older-than 3d --when 'rate(1 day)'", "schedule disable demos"]),
     page(
         "schedule add",

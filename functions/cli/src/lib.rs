@@ -4,7 +4,7 @@
 //! | folder or file | what it has |
 //! | --- | --- |
 //! | `teardown`, `plan` | `ebb plan` and `ebb destroy`, and how a plan is printed |
-//! | `sweep`, `schedule`, `leftovers`, `restore`, `list`, `history`, `report`, `doctor` | the commands with these names |
+//! | `sweep`, `previews`, `schedule`, `leftovers`, `restore`, `list`, `history`, `report`, `doctor` | the commands with these names |
 //! | `keep`, `save`, `unlock`, `watch`, `stop` | the same for the small commands |
 //! | `args`, `commands`, `request`, `times`, `help`, `usage` | the arguments, the options that they set, and the help |
 //! | `app`, `aws`, `accounts`, `bucket` | how the command reaches the installation and other accounts |
@@ -33,6 +33,7 @@ mod list;
 mod lists;
 mod pace;
 mod plan;
+mod previews;
 mod problems;
 mod report;
 mod request;
@@ -101,6 +102,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
         Command::Save(args) => save::save(args, global, screen).await,
         Command::Unlock(args) => unlock::unlock(args, &app().await?, screen).await,
         Command::Sweep(args) => sweep::sweep(args, global, screen).await,
+        Command::Previews(args) => previews::previews(args, global, screen).await,
         Command::Schedule(command) => schedule::schedule(command, &app().await?, screen).await,
         Command::Leftovers(args) => leftovers::leftovers(args, global, screen).await,
         Command::Restore(args) => restore::restore(args, &app().await?, screen).await,

@@ -9,7 +9,7 @@ use crate::app::App;
 use crate::error::{Error, Result};
 
 /// Adds the stacks and the vital warnings for which the output of a sweep has no room.
-pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
+pub(crate) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
     let is_cut =
         ["stacks", "excluded", "deletedData", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
     if !is_cut {

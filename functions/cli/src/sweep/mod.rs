@@ -1,7 +1,7 @@
 //! `ebb sweep`.
 
 mod choice;
-mod confirm;
+pub(crate) mod confirm;
 mod notice;
 pub(crate) mod plans;
 mod progress;

@@ -1,0 +1,168 @@
+//! Gives the due previews to sweeps, many to each. A slow preview holds up no other: while it runs, a further sweep gets the room that
+//! the parameter `SweepConcurrency` leaves.
+
+use std::collections::BTreeSet;
+
+use ebb_api::previews::{Wanted, WithLeftovers};
+use ebb_render::previews::{Row, Verdict};
+use futures::future::LocalBoxFuture;
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
+
+use super::Job;
+use super::look::Look;
+use super::steps::{Next, Step, Work};
+use super::sweeps::ASK_EVERY;
+use crate::clock;
+use crate::error::{Error, Result};
+
+/// The input of a sweep has room for so many stacks with the longest names.
+const MOST_STACKS: usize = 100;
+
+/// What comes back from a sweep, a wait or a report.
+#[derive(Default)]
+pub(super) struct Back {
+    pub(super) going_on: Vec<Work>,
+    pub(super) ended: Vec<(Work, Verdict)>,
+    pub(super) told: Vec<Row>,
+}
+
+struct Queue<'a> {
+    job: &'a Job<'a>,
+    waiting: Vec<(Step, Work)>,
+    running: FuturesUnordered<LocalBoxFuture<'a, Back>>,
+    /// The previews that are in a sweep now.
+    in_sweeps: BTreeSet<u64>,
+    most_stacks: usize,
+}
+
+impl Job<'_> {
+    /// Takes each preview to its end, and returns a row for each.
+    pub(super) async fn work_off(&self, Look { cases, listing }: Look) -> Result<Vec<Row>> {
+        let mut works = Vec::from_iter(cases.into_iter().map(Work::new));
+        self.add_remains(&mut works).await?;
+        self.tell_first_look(&mut works, &listing.records).await;
+        let most_stacks = listing.max_stacks.clamp(1, MOST_STACKS);
+        let mut queue =
+            Queue { job: self, waiting: Vec::new(), running: FuturesUnordered::new(), in_sweeps: BTreeSet::new(), most_stacks };
+        let mut rows = Vec::new();
+        let mut back = Back { going_on: works, ..Back::default() };
+        loop {
+            rows.append(&mut back.told);
+            queue.take_back(back);
+            queue.start_sweep().await;
+            back = tokio::select! {
+                back = queue.running.next() => match back {
+                    Some(back) => back,
+                    None if queue.waiting.is_empty() => return Ok(rows),
+                    None => Back::default(),
+                },
+                () = clock::sleep(ASK_EVERY), if !queue.waiting.is_empty() => Back::default(),
+            };
+        }
+    }
+
+    /// Asks for the single leftovers of the due previews that have nothing else. Only now are their dates known.
+    async fn add_remains(&self, works: &mut [Work]) -> Result<()> {
+        let has_only_leftovers =
+            |work: &&mut Work| work.case.preview.stacks.is_empty() && !work.case.preview.leftovers.is_empty();
+        let mut works = Vec::from_iter(works.iter_mut().filter(has_only_leftovers));
+        let made_within = Vec::from_iter(works.iter().filter_map(|work| Some((work.number(), work.within?))));
+        if made_within.is_empty() {
+            return Ok(());
+        }
+        let numbers = made_within.iter().map(|(number, _)| *number).collect();
+        let wanted = Wanted { leftovers: WithLeftovers::All, made_within, ..Wanted::default() };
+        for found in self.list(Some(numbers), wanted).await?.previews {
+            if let Some(work) = works.iter_mut().find(|work| work.number() == found.number) {
+                work.case.preview.leftovers = found.leftovers;
+            }
+        }
+        Ok(())
+    }
+
+    /// Looks at the previews again. If Ebb does not answer, they end with that error.
+    pub(super) async fn see_again(&self, mut works: Vec<Work>) -> Back {
+        match self.look_again(works.iter().map(|work| (work.number(), work.within)).collect()).await {
+            Ok(look) => {
+                for case in look.cases {
+                    if let Some(work) = works.iter_mut().find(|work| work.number() == case.preview.number) {
+                        work.see(case);
+                    }
+                }
+                Back { going_on: works, ..Back::default() }
+            }
+            Err(error) => Back::failed(works, &error),
+        }
+    }
+
+    async fn wait(&self, work: Work) -> Back {
+        let _busy = self.screen.busy(format!("Waiting for a lock in the preview of pull request {}", work.number()));
+        clock::sleep((clock::since(work.began) / 2).clamp(1_000, ASK_EVERY)).await;
+        self.see_again(vec![work]).await
+    }
+}
+
+impl Back {
+    pub(super) fn failed(works: Vec<Work>, error: &Error) -> Back {
+        let failed = Verdict::unanswered(error.result, ebb_model::text::sentence(&error.message));
+        let verdict = Verdict { headline: "may not be deleted".to_owned(), is_general: true, ..failed };
+        Back { ended: works.into_iter().map(|work| (work, verdict.clone())).collect(), ..Back::default() }
+    }
+}
+
+impl Queue<'_> {
+    /// Finds the next step of each preview, and tells Ebb and GitHub of those that have ended.
+    fn take_back(&mut self, Back { going_on, mut ended, .. }: Back) {
+        let job = self.job;
+        for work in going_on {
+            self.in_sweeps.remove(&work.number());
+            match job.next(&work) {
+                Next::End(verdict) => ended.push((work, verdict)),
+                Next::Step(Step::Wait) => self.running.push(job.wait(work).boxed_local()),
+                Next::Step(step) => self.waiting.push((step, work)),
+            }
+        }
+        for (work, _) in &ended {
+            self.in_sweeps.remove(&work.number());
+        }
+        if !ended.is_empty() {
+            self.running.push(async move { Back { told: job.tell_ends(ended).await, ..Back::default() } }.boxed_local());
+        }
+    }
+
+    /// Starts a sweep for the first previews, if there is room. One that has failed before goes last.
+    async fn start_sweep(&mut self) {
+        self.waiting.sort_by_key(|(step, work)| (work.case.preview.failed_at(), *step == Step::Leftovers, work.number()));
+        let Some((step, plan)) = self.waiting.first().map(|(step, work)| (*step, self.job.plan_for(*step, work))) else { return };
+        let mut room = self.room().await;
+        let mut batch = Vec::new();
+        for (own_step, work) in std::mem::take(&mut self.waiting) {
+            let stacks = self.job.to_sweep(own_step, &work).len();
+            // A preview goes whole, so the first one may be larger than the room.
+            let fits = stacks <= room || batch.is_empty() && room > 0;
+            if fits && own_step == step && self.job.plan_for(step, &work) == plan {
+                room = room.saturating_sub(stacks);
+                self.in_sweeps.insert(work.number());
+                batch.push(work);
+            } else {
+                self.waiting.push((own_step, work));
+            }
+        }
+        if !batch.is_empty() {
+            self.running.push(self.job.sweep(step, batch, plan).boxed_local());
+        }
+    }
+
+    /// Returns how many stacks the next sweep may have. A sweep by itself obeys `SweepConcurrency`, but two know nothing of each other.
+    async fn room(&self) -> usize {
+        if self.in_sweeps.is_empty() {
+            return self.most_stacks;
+        }
+        let wanted = Wanted { leftovers: self.job.first_leftovers(), ..Wanted::default() };
+        let Ok(listing) = self.job.list(Some(self.in_sweeps.clone()), wanted).await else { return 0 };
+        let unfinished: usize = listing.previews.iter().map(|preview| preview.names().len()).sum();
+        let at_once = usize::try_from(self.job.app.installation.concurrency.stacks).unwrap_or(1);
+        at_once.saturating_sub(unfinished).min(self.most_stacks)
+    }
+}

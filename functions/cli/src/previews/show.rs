@@ -1,0 +1,103 @@
+//! Prints the previews with what has become of each, and works out the result of the whole run.
+
+use ebb_model::RunResult;
+use ebb_model::text::{self, count};
+use ebb_render::previews::{Level, Outcome, Row};
+use serde_json::json;
+
+use super::End;
+use crate::error::ExitCode;
+use crate::screen::{Screen, Tone};
+use crate::table::{ColumnKind, Status, Table};
+
+/// Prints the end of a run, also as JSON. Returns the exit code.
+pub(super) fn end(end: &End, screen: &Screen) -> ExitCode {
+    print(end, screen);
+    let verdicts = || end.rows.iter().map(|row| &row.verdict);
+    let failure = verdicts().find(|verdict| verdict.exit_code != 0).map(|verdict| (verdict.result, verdict.exit_code));
+    let error = end.error.as_ref().map(|error| (error.result, error.result.exit_code()));
+    let success = verdicts().map(|verdict| verdict.result).find(|result| *result != RunResult::NothingToDo);
+    let (result, code) = failure.or(error).unwrap_or((success.unwrap_or(RunResult::NothingToDo), 0));
+    let mut entries = Vec::new();
+    for (n, row) in end.rows.iter().enumerate() {
+        let mut entry = row.json();
+        if is_repeated(&end.rows, n)
+            && let Some(members) = entry.as_object_mut()
+        {
+            members.shift_remove("level");
+        }
+        entries.push(entry);
+    }
+    let mut output = json!({"result": result, "exitCode": code, "warnings": warnings(end), "previews": entries});
+    if let Some(error) = &end.error {
+        output["message"] = error.message.as_str().into();
+    }
+    screen.json(&output);
+    code
+}
+
+/// Says whether an earlier row has an error of GitHub or Ebb that concerns all previews, as this one does. One report is enough.
+fn is_repeated(rows: &[Row], n: usize) -> bool {
+    rows[n].verdict.is_general && rows[..n].iter().any(|row| row.verdict.is_general)
+}
+
+fn warnings(end: &End) -> Vec<String> {
+    end.warnings.iter().cloned().chain(end.error.iter().map(|error| text::sentence(&error.message))).collect()
+}
+
+pub(super) fn print(end: &End, screen: &Screen) {
+    let is_plan = end.rows.iter().any(|row| row.verdict.outcome == Outcome::WouldBeDeleted);
+    if !end.rows.is_empty() {
+        Table::new(&end.rows)
+            .column(ColumnKind::Name, "PULL REQUEST", |row| Some(row.number().to_string()))
+            .column(ColumnKind::Name, "STATE", |row| Some(row.pull_request().unwrap_or("unknown").to_owned()))
+            .column(ColumnKind::Name, "STACKS", |row| Some(row.stacks.len().to_string()))
+            .print(
+                &count(end.rows.len(), "preview"),
+                "ITS PREVIEW",
+                |row| Status::new(screen.paint(tone(row), &row.verdict.headline)),
+                screen,
+            );
+    }
+    for (n, row) in end.rows.iter().enumerate() {
+        if !is_repeated(&end.rows, n) {
+            details(row, is_plan, screen);
+        }
+    }
+    if !warnings(end).is_empty() {
+        screen.gap();
+    }
+    warnings(end).iter().for_each(|warning| screen.warn(warning));
+}
+
+/// Prints what has no room in the table: the stacks that go, and why others stay.
+fn details(row: &Row, is_plan: bool, screen: &Screen) {
+    let verdict = &row.verdict;
+    let goes = matches!(verdict.outcome, Outcome::Deleted | Outcome::WouldBeDeleted);
+    if !goes && verdict.details.is_empty() && !screen.is_verbose {
+        return;
+    }
+    screen.heading(tone(row), format!("The preview of pull request {} {}", row.number(), verdict.headline));
+    for stack in &row.stacks {
+        screen.text("  ", ebb_render::previews::stack_in_words(stack));
+    }
+    for line in row.deleted_data() {
+        screen.text("  ", format!("{} of {line}", if is_plan { "Data that is lost" } else { "Deleted data" }));
+    }
+    if !verdict.details.is_empty() {
+        screen.text("  ", &verdict.details);
+    }
+    screen.forget_warnings();
+    row.warnings.iter().for_each(|warning| screen.warn(warning));
+    for command in &verdict.commands {
+        screen.command(&command.effect, &command.command);
+    }
+}
+
+fn tone(row: &Row) -> Tone {
+    match (row.verdict.level, row.verdict.outcome) {
+        (Some(Level::Error), _) => Tone::Bad,
+        (Some(Level::Warning), _) | (_, Outcome::Due | Outcome::WouldBeDeleted) => Tone::Note,
+        _ => Tone::Good,
+    }
+}
