@@ -35,12 +35,13 @@ impl Sweep {
             OnlyLeftovers::Before(others.fold(self.timestamp.saturating_sub(age), Millis::min))
         };
         let mut options = Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() };
-        if let Some(closed) = select.and_then(|select| select.closed.as_ref())
-            && self.is_of_leftovers()
-        {
+        let Some(closed) = select.and_then(|select| select.closed.as_ref()) else { return options };
+        if self.is_of_leftovers() {
             // Nothing was made at the start of 1970, so a stack that belongs to no closed preview loses no leftover.
             let dates = closed.find(stack, region).map(|(preview, _)| preview.made_within);
             options.made_within = Some(dates.unwrap_or(MadeWithin { from: 0, until: 0 }));
+        } else {
+            options.spares_imported = closed.deletes_everything;
         }
         options
     }

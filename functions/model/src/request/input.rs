@@ -14,7 +14,7 @@ use crate::text::nearest::nearest;
 use crate::{Result, RunError, RunResult, text};
 
 /// Only `ebb previews delete` sets these, so no message offers them.
-const PRIVATE_FIELDS: [&str; 2] = [MadeWithin::FIELD, "closed"];
+const PRIVATE_FIELDS: [&str; 3] = [MadeWithin::FIELD, "sparesImported", "closed"];
 
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";

@@ -60,6 +60,10 @@ pub struct Options {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "testing", schemars(skip))]
     pub made_within: Option<MadeWithin>,
+    /// Let `deleteRetained` spare the data that someone has imported. Only Ebb's own command sets it.
+    #[serde(skip_serializing_if = "crate::json::is_default")]
+    #[cfg_attr(feature = "testing", schemars(skip))]
+    pub spares_imported: bool,
 }
 
 impl Options {
@@ -78,12 +82,12 @@ impl Options {
         )
     }
 
-    /// Returns the options that advice may repeat. No person sets `madeWithin`, and without that limit `deleteRetained` would also
-    /// take the leftovers that are not the preview's.
+    /// Returns the options that advice may repeat. No person sets `madeWithin` or `sparesImported`, and without these limits
+    /// `deleteRetained` would also take what is not the preview's.
     pub fn for_a_person(self) -> Options {
         match self.made_within {
             Some(_) => Options { only_leftovers: self.only_leftovers, ..Options::default() },
-            None => self,
+            None => Options { delete_retained: self.delete_retained && !self.spares_imported, spares_imported: false, ..self },
         }
     }
 

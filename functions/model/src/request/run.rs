@@ -207,7 +207,7 @@ impl Run {
     /// Returns the run of the same request with this choice.
     pub fn with_choice(&self, choice: &Choice) -> Run {
         let Request { region, options, retain_resources, confirm_resources, goes_with, .. } = self.request().with_choice(choice);
-        let options = if self.options.made_within.is_some() { self.options.clone() } else { options };
+        let options = if self.options != self.options.clone().for_a_person() { self.options.clone() } else { options };
         Run { region: region.unwrap_or_default(), options, retain_resources, confirm_resources, goes_with, ..self.clone() }
     }
 

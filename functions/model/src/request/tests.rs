@@ -42,6 +42,7 @@ fn every_field_is_read() {
         request.options,
         Options {
             made_within: None,
+            spares_imported: false,
             remove_protection: true,
             delete_data: true,
             delete_retained: false,

@@ -54,7 +54,7 @@ pub(super) struct Found {
     gaps: Vec<String>,
     /// The data whose template may say `Retain`. Empty with `deleteRetained`.
     pub(super) without_policy: Reasons,
-    /// The keys that a history leaves in doubt.
+    /// The keys that a history leaves in doubt, and the imported data that the request spares.
     pub(super) doubtful: Reasons,
 }
 
@@ -83,6 +83,7 @@ pub(super) async fn find(
         history.note_gap();
     }
     let made = nodes.iter().filter_map(|node| Some((node.id.clone(), history.made(&node.row)?))).collect();
+    let imported = doubts::imported(nodes, at.run, &history);
     let earlier_keys = history.earlier_keys();
     let mut written_keys = history.written_keys();
     let alias_targets = history.alias_targets();
@@ -130,7 +131,8 @@ pub(super) async fn find(
             ));
         }
     }
-    let doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
+    let mut doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
+    doubtful.extend(imported);
     Ok(Found {
         candidates,
         log_rows,

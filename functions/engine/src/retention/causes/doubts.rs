@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 
 use ebb_catalog::parts::is_store;
-use ebb_model::cdkd::history::PastRun;
+use ebb_model::cdkd::history::{History, PastRun};
 use ebb_model::{Code, Millis, RequestOption, Row, Run, StateDoc, text};
 
-use super::disposition::Reasons;
+use super::disposition::{Reasons, released};
 use super::whole;
 use crate::leftovers::LOG_GROUP;
 use crate::neighbours::shared_with_accounts;
@@ -115,6 +115,20 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
             doubtful.insert(id.clone(), "its state is too old to record a DeletionPolicy".to_owned());
         } else if row.may_be_imported && !is_deployed && !is_created(row) {
             doubtful.insert(id.clone(), "`cdkd import` may have recorded it, and left its DeletionPolicy out".to_owned());
+        }
+    }
+    doubtful
+}
+
+/// Returns the data with `Retain` that no deployment has made, if the request spares that. A preview goes with what it has made, and
+/// not with a table that someone has imported into it.
+pub fn imported(nodes: &[Node], run: &Run, history: &History) -> Reasons {
+    let mut doubtful = Reasons::new();
+    if run.options.spares_imported {
+        for Node { id, row, .. } in released(nodes, run).into_iter().map(|n| &nodes[n]) {
+            if is_store(&row.resource_type) && history.is_imported(row) {
+                doubtful.insert(id.clone(), "no deployment of this stack has made it, so someone has imported it".to_owned());
+            }
         }
     }
     doubtful

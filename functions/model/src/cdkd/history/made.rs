@@ -132,6 +132,14 @@ impl Creates {
         if self.removed.contains(&Name::from_row(row)?) { None } else { self.for_unrecorded(row) }
     }
 
+    /// Says whether the events show that no deployment has made a resource of today's states. That takes the events of all
+    /// deployments, unless it has come back after its removal.
+    pub(super) fn is_imported(&self, row: &Row) -> bool {
+        let Some(name) = Name::from_row(row) else { return false };
+        let has_all_events = !self.by_name.is_empty() && self.before_events.is_none();
+        self.imported.contains(&name) || self.removed.contains(&name) || has_all_events && !self.by_name.contains_key(&name)
+    }
+
     /// Returns when a deployment has made a resource that has left its state, or `None` if nothing shows that one has.
     pub(super) fn for_unrecorded(&self, row: &Row) -> Option<Made> {
         let name = Name::from_row(row).filter(|name| !self.imported.contains(name))?;

@@ -258,6 +258,11 @@ impl History {
         self.has_versions = false;
     }
 
+    /// Says whether the events show that someone has imported a resource of today's states.
+    pub fn is_imported(&self, row: &Row) -> bool {
+        self.creates.is_imported(row)
+    }
+
     /// Returns when a deployment has made a resource of today's states, or `None` if nothing shows that one has.
     pub fn made(&self, row: &Row) -> Option<Made> {
         self.creates.for_recorded(row)

@@ -173,6 +173,20 @@ async fn an_imported_table_stays_and_the_key_beside_it_goes() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_teardown_spares_a_retained_table_that_someone_has_imported_and_nothing_that_a_deployment_has_made() {
+    let mut sparing = everything();
+    sparing["sparesImported"] = true.into();
+    let mut closed = Closed::after("imported", sparing.clone()).await;
+    assert_eq!(closed.survivors().await, [TABLE]);
+    assert_eq!(closed.standing(TABLE).await, Standing::Unproven);
+    assert!(!Closed::after("imported", everything()).await.preview.has(TABLE));
+    for name in ["control", "updated", "replaced-late", "bucket-new-key"] {
+        let (spared, plain) = (Closed::after(name, sparing.clone()).await, Closed::after(name, everything()).await);
+        assert_eq!(spared.preview.aws, plain.preview.aws, "{name}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn nothing_goes_without_the_events() {
     let mut history = RecordedHistory::read("renamed").unwrap();
     history.versions.retain(|version| !version.key.contains("/deployments/"));
