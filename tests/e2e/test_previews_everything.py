@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
 
-from app import App
-from emulator import Emulator, seed
+from app import REGION, App
+from emulator import Emulator, seed, until
 from emulator.backdating import backdated
 from preview_team import exist, new_team
 from recorded_history import replay
@@ -82,6 +83,8 @@ def test_a_night_takes_the_leftovers_of_a_stack_that_is_gone_but_neither_saved_o
     assert team.ebb("destroy", own, older, "--yes").code == 0 and len(tables_of(team)) == 4
     # This repository's 43 is opened only now, so the stack of that name was another one's.
     team.pull(43, closed_days_ago=0, is_merged=True, opened_days_ago=0)
+    planned = team.run("schedule", dry_run="true")
+    assert planned.outcomes == {42: "wouldBeDeleted", 43: "doubtful"} and f"{own}: table Orders" in planned.summary
     for outcomes in ({42: "deleted", 43: "doubtful"}, {43: "doubtful"}):
         job = team.run("schedule")
         assert (job.code, job.outcomes) == (0, outcomes)
@@ -96,6 +99,22 @@ def test_a_saving_outlasts_the_close_and_termination_protection_needs_its_own_in
     assert (job.code, job.outcomes, exist(api)) == (1, {42: "failed"}, [True]) and "remove-protection" in job.annotations("error")[0]
     job = team.run("pull_request", 42, remove_protection="true")
     assert (job.code, exist(api), data.survivors()) == (0, [False], ["Saved"])
+
+
+def test_a_close_waits_for_the_night_that_deletes_its_leftovers_and_an_imported_table_stays(team, tmp_path):
+    team.pull(42, closed_days_ago=0, is_merged=True, opened_days_ago=20 * 365)
+    stack = f"{team.name}-pr-42-Data"
+    replay(team.app, "renamed", stack)
+    replay(team.app, "imported", f"{team.name}-pr-42-Legacy")
+    reads = {"service": "s3", "action": "GetObject", "match": f"{stack}/{REGION}/lock.json", "agent": "rust"}
+    with ThreadPoolExecutor() as pool, team.app.emulator.hold(service="dynamodb", action="DeleteTable", match=f"{stack}-Orders") as delete:
+        night = pool.submit(team.run, "schedule")
+        delete.wait()
+        (counted,) = team.app.emulator.add_faults(reads | {"delay_ms": 1, "forever": True})
+        close = pool.submit(team.beside(tmp_path / "close").run, "pull_request", 42, lock_wait="")
+        until(lambda: close.done() or sum(call["id"] == counted for call in team.app.emulator.fired()) >= 3)
+    assert (night.result().code, close.result().code, tables_of(team)) == (0, 0, [])
+    assert [table for table in team.app.emulator.client("dynamodb").list_tables()["TableNames"] if table.startswith("imported-")]
 
 
 def test_it_needs_allow_delete_retained(app, tmp_path, name):

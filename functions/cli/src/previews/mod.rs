@@ -18,7 +18,7 @@ mod steps;
 mod sweeps;
 mod tell;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use args::PreviewsArgs;
@@ -49,6 +49,8 @@ struct Job<'a> {
     place: Place,
     scope: String,
     words: Words,
+    /// The parameter `MaxStacks`, from the first look on.
+    max_stacks: Cell<usize>,
     warnings: RefCell<Vec<String>>,
     /// What has failed apart from a preview.
     error: RefCell<Option<Error>>,
@@ -87,6 +89,7 @@ pub(crate) async fn previews(args: &PreviewsArgs, global: &Global, screen: &Scre
             is_close: delete.is_some() && which.number.is_some(),
             is_plan,
         },
+        max_stacks: Cell::default(),
         warnings: RefCell::default(),
         error: RefCell::default(),
     };

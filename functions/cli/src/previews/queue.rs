@@ -1,7 +1,7 @@
 //! Gives the due previews to sweeps, many to each. A slow preview holds up no other: while it runs, a further sweep gets the room that
 //! the parameter `SweepConcurrency` leaves.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use ebb_api::previews::{Wanted, WithLeftovers};
 use ebb_render::previews::{Row, Verdict};
@@ -32,7 +32,7 @@ struct Queue<'a> {
     waiting: Vec<(Step, Work)>,
     running: FuturesUnordered<LocalBoxFuture<'a, Back>>,
     /// The previews that are in a sweep now.
-    in_sweeps: BTreeSet<u64>,
+    in_sweeps: BTreeMap<u64, Step>,
     most_stacks: usize,
 }
 
@@ -42,9 +42,10 @@ impl Job<'_> {
         let mut works = Vec::from_iter(cases.into_iter().map(Work::new));
         self.add_remains(&mut works).await?;
         self.tell_first_look(&mut works, &listing.records).await;
+        self.max_stacks.set(listing.max_stacks);
         let most_stacks = listing.max_stacks.clamp(1, MOST_STACKS);
         let mut queue =
-            Queue { job: self, waiting: Vec::new(), running: FuturesUnordered::new(), in_sweeps: BTreeSet::new(), most_stacks };
+            Queue { job: self, waiting: Vec::new(), running: FuturesUnordered::new(), in_sweeps: BTreeMap::new(), most_stacks };
         let mut rows = Vec::new();
         let mut back = Back { going_on: works, ..Back::default() };
         loop {
@@ -62,11 +63,9 @@ impl Job<'_> {
         }
     }
 
-    /// Asks for the single leftovers of the due previews that have nothing else. Only now are their dates known.
+    /// Asks for the single leftovers of the due previews. Only now are their dates known.
     async fn add_remains(&self, works: &mut [Work]) -> Result<()> {
-        let has_only_leftovers =
-            |work: &&mut Work| work.case.preview.stacks.is_empty() && !work.case.preview.leftovers.is_empty();
-        let mut works = Vec::from_iter(works.iter_mut().filter(has_only_leftovers));
+        let mut works = Vec::from_iter(works.iter_mut().filter(|work| !work.case.preview.leftovers.is_empty()));
         let made_within = Vec::from_iter(works.iter().filter_map(|work| Some((work.number(), work.within?))));
         if made_within.is_empty() {
             return Ok(());
@@ -143,7 +142,7 @@ impl Queue<'_> {
             let fits = stacks <= room || batch.is_empty() && room > 0;
             if fits && own_step == step && self.job.plan_for(step, &work) == plan {
                 room = room.saturating_sub(stacks);
-                self.in_sweeps.insert(work.number());
+                self.in_sweeps.insert(work.number(), step);
                 batch.push(work);
             } else {
                 self.waiting.push((own_step, work));
@@ -160,8 +159,12 @@ impl Queue<'_> {
             return self.most_stacks;
         }
         let wanted = Wanted { leftovers: self.job.first_leftovers(), ..Wanted::default() };
-        let Ok(listing) = self.job.list(Some(self.in_sweeps.clone()), wanted).await else { return 0 };
-        let unfinished: usize = listing.previews.iter().map(|preview| preview.names().len()).sum();
+        let Ok(listing) = self.job.list(Some(self.in_sweeps.keys().copied().collect()), wanted).await else { return 0 };
+        let mut unfinished = 0;
+        for preview in &listing.previews {
+            let is_of_leftovers = self.in_sweeps.get(&preview.number) == Some(&Step::Leftovers);
+            unfinished += if is_of_leftovers { preview.leftovers.len() } else { preview.stacks.len() };
+        }
         let at_once = usize::try_from(self.job.app.installation.concurrency.stacks).unwrap_or(1);
         at_once.saturating_sub(unfinished).min(self.most_stacks)
     }

@@ -12,7 +12,7 @@ use ebb_github::NoAnswer;
 use ebb_model::request::MadeWithin;
 use ebb_model::time::duration::{HOUR, SECOND};
 use ebb_model::{Millis, RunResult, StackRef};
-use ebb_render::previews::{Deleted, Outcome, Row, Swept, Verdict};
+use ebb_render::previews::{Deleted, Outcome, Row, Swept, Verdict, remainder_in_words};
 
 use super::Job;
 use super::look::Case;
@@ -115,6 +115,11 @@ impl Work {
         self.leftovers_before = (step == Step::Leftovers).then(|| self.deletable());
         self.races += u32::from(swept.may_be_race);
         self.warnings.extend(swept.warnings.iter().cloned());
+        if step == Step::Leftovers {
+            self.warnings.extend(
+                self.swept.not_deleted.iter().map(|warning| format!("Before Ebb turned to the leftovers, it warned: {warning}")),
+            );
+        }
         for new in &swept.deleted {
             match self.deleted.iter_mut().find(|one| one.stack == new.stack) {
                 Some(known) => known.data.extend(new.data.iter().cloned()),
@@ -142,6 +147,15 @@ impl Work {
     fn lost(&self) -> Option<String> {
         let lost = Vec::from_iter(self.deleted.iter().map(Deleted::in_words));
         (!lost.is_empty()).then(|| format!("Ebb has deleted {}.", lost.join("; ")))
+    }
+
+    /// Adds to a plan the leftovers that a real run would delete, and the warnings that name the orphans.
+    pub(super) fn plan_leftovers(&mut self) {
+        self.warnings.extend(self.swept.not_deleted.iter().cloned());
+        for list in self.case.preview.leftovers.iter().filter(|list| !list.is_ambiguous) {
+            let deletable = list.remains.iter().filter(|one| one.standing == Standing::Deletable && one.holds_data);
+            self.deleted.push(Deleted { stack: list.stack.clone(), data: deletable.map(remainder_in_words).collect() });
+        }
     }
 
     pub(super) fn into_row(self, verdict: Verdict) -> Row {
@@ -197,7 +211,7 @@ impl Job<'_> {
         let preview = &work.case.preview;
         if let Stay::Locked { lock, .. } = stay {
             let patience = match (lock.is_of_ebb, &work.judged) {
-                (true, Some(_)) if work.may_try_again() => WAIT_FOR_EBB,
+                (true, Some(_)) if work.may_try_again() || preview.stacks.is_empty() => WAIT_FOR_EBB,
                 (_, Some(_)) => 0,
                 (is_of_ebb, None) if self.words.is_close => {
                     let asked = self.delete.map_or(0, |delete| delete.lock_wait * SECOND);
@@ -229,8 +243,11 @@ impl Job<'_> {
         let is_planned = !self.is_real() && preview.stacks.iter().all(|stack| work.swept.done.contains(&stack.stack));
         match &work.judged {
             None if self.to_sweep(Step::Stacks, work).is_empty() => Next::End(self.not_deleted(preview, work)),
+            None if preview.stacks.len() > self.max_stacks.get() => {
+                Next::End(self.words.too_large(preview.stacks.len(), self.max_stacks.get()))
+            }
             None => Next::Step(Step::Stacks),
-            Some(_) if is_planned && self.deletes_everything() => Next::End(self.words.success()),
+            Some(_) if is_planned && self.deletes_everything() => Next::End(self.words.would_delete_everything()),
             Some(_) if is_planned => Next::End(self.words.deleted(&work.swept)),
             Some(_) if self.is_real() && work.may_try_again() => Next::Step(Step::Stacks),
             Some(judged) => Next::End(self.not_deleted(judged, work)),

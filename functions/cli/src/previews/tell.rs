@@ -57,7 +57,10 @@ impl Job<'_> {
     /// Stores how these previews have ended, and comments on their pull requests.
     pub(super) async fn tell_ends(&self, ended: Vec<(Work, Verdict)>) -> Vec<Row> {
         let (mut rows, mut to_comment) = (Vec::new(), Vec::new());
-        for (work, verdict) in ended {
+        for (mut work, verdict) in ended {
+            if verdict.outcome == Outcome::WouldBeDeleted && self.deletes_everything() {
+                work.plan_leftovers();
+            }
             // An open pull request has a comment only if it was closed before.
             let has_news = !verdict.is_undecided && verdict.outcome != Outcome::Gone;
             to_comment.push(has_news && (verdict.outcome != Outcome::Open || work.case.was_seen_closed));

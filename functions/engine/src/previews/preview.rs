@@ -58,6 +58,9 @@ pub struct ListOfLeftovers {
     /// Whether its name also fits another pull request.
     pub is_ambiguous: bool,
     pub has_data: bool,
+    /// The lock of a run for these leftovers.
+    pub lock: Option<Lock>,
+    pub keep: Option<Keep>,
     /// It is empty unless the question has given the dates of the pull request.
     pub remains: Vec<Remainder>,
 }

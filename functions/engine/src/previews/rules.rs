@@ -123,12 +123,13 @@ fn reason_to_stay(preview: &Preview, pull: &PullRequest, dates: &Dates, terms: &
 fn reason_of_keep(preview: &Preview) -> Option<Stay> {
     let mut longest = None;
     let mut latest_end = 0;
-    for stack in &preview.stacks {
-        let Some(keep) = &stack.keep else { continue };
-        let Some(until) = keep.until else { return Some(Stay::UnreadableKeep(stack.stack.clone())) };
+    let of_lists = preview.leftovers.iter().map(|list| (&list.stack, &list.keep));
+    for (stack, keep) in preview.stacks.iter().map(|own| (&own.stack, &own.keep)).chain(of_lists) {
+        let Some(keep) = keep else { continue };
+        let Some(until) = keep.until else { return Some(Stay::UnreadableKeep(stack.clone())) };
         if until > latest_end {
             latest_end = until;
-            longest = Some(Stay::Kept { stack: stack.stack.clone(), who: keep.who.clone(), until });
+            longest = Some(Stay::Kept { stack: stack.clone(), who: keep.who.clone(), until });
         }
     }
     longest
@@ -137,7 +138,8 @@ fn reason_of_keep(preview: &Preview) -> Option<Stay> {
 /// Returns the lock that matters most: one that never expires, then someone else's, then that of a teardown.
 fn reason_of_lock(preview: &Preview) -> Option<Stay> {
     let locked = preview.stacks.iter().filter_map(|stack| Some((stack.stack.clone(), stack.lock.clone()?)));
-    let (stack, lock) = locked.min_by_key(|(_, lock)| (lock.expires, lock.is_of_ebb))?;
+    let of_lists = preview.leftovers.iter().filter_map(|list| Some((list.stack.clone(), list.lock.clone()?)));
+    let (stack, lock) = locked.chain(of_lists).min_by_key(|(_, lock)| (lock.expires, lock.is_of_ebb))?;
     Some(if lock.expires { Stay::Locked { stack, lock } } else { Stay::EndlessLock(stack) })
 }
 

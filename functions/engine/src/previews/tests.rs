@@ -291,3 +291,16 @@ fn records_that_cannot_be_read_are_an_error_with_a_way_out() {
     assert!(Records::parse("key", b"{").unwrap_err().message.contains("Delete that object"));
     assert!(Records::parse("key", br#"{"version": 2}"#).unwrap_err().message.contains("update Ebb"));
 }
+
+#[test]
+fn the_keep_and_the_lock_of_a_stack_that_has_only_leftovers_count_too() {
+    let list =
+        ListOfLeftovers { stack: name("Data"), is_ambiguous: false, has_data: true, lock: None, keep: None, remains: Vec::new() };
+    let judged = |list| judge(&Preview { number: 42, stacks: Vec::new(), leftovers: vec![list] }, &pull(MERGED), &at(CLOSED));
+    assert!(matches!(judged(list.clone()), Judgement::Due(_)));
+    assert!(matches!(judged(ListOfLeftovers { lock: deploying(), ..list.clone() }), Judgement::Stays(Stay::Locked { .. })));
+    assert!(matches!(
+        judged(ListOfLeftovers { keep: kept(Some(CLOSED + DAY), "ana"), ..list }),
+        Judgement::Stays(Stay::Kept { .. })
+    ));
+}

@@ -29,16 +29,18 @@ pub fn body(marker: &str, row: &Row, earlier: Option<&str>) -> String {
     for one in &row.deleted {
         let data = Vec::from_iter(one.data.iter().map(|name| code(name)));
         let with_data = if data.is_empty() { String::new() } else { format!(", with {}", text::first(&data, MOST_NAMED, ", ")) };
-        let line = format!("- {}{with_data}", code(&one.stack.stack));
-        if !deleted.contains(&line) {
-            deleted.push(line);
+        let name = format!("- {}", code(&one.stack.stack));
+        match deleted.iter_mut().find(|line| line.starts_with(&name)) {
+            Some(line) if line.contains(&with_data) => {}
+            Some(line) => *line += &with_data,
+            None => deleted.push(name + &with_data),
         }
     }
     let mut stays = Vec::from_iter(row.left.stacks.iter().map(|left| format!("- {}", code(&left.stack.stack))));
     for list in &row.left.leftovers {
         let stack = code(&list.stack.stack);
         if list.remains.is_empty() && list.has_data {
-            stays.push(format!("- The retained data of {stack}, until a person or a schedule deletes it"));
+            stays.push(format!("- The retained data of {stack}, until a person or a schedule deletes it. `ebb restore` brings the stack back with it"));
         }
         for one in list.remains.iter().filter(|one| !one.unverified) {
             stays.push(format!("- {} of {stack}: {}", code(&remainder_in_words(one)), why_it_stays(one.standing)));

@@ -55,6 +55,20 @@ impl Words {
         Verdict { headline, ..deleted.saying(Level::Warning, format!("Ebb warns: {}", swept.not_deleted.join(" "))) }
     }
 
+    /// The plan of `--delete-everything` for a preview that has stacks. Only their teardowns write the proof for what follows them.
+    pub fn would_delete_everything(&self) -> Verdict {
+        let details = "Ebb would then also delete what their earlier deployments have provably left, such as a renamed table with its data.";
+        Verdict { details: details.to_owned(), ..self.success() }
+    }
+
+    /// No sweep may take so many stacks, and a preview goes whole.
+    pub fn too_large(&self, stacks: usize, most: usize) -> Verdict {
+        let details = format!(
+            "It has {stacks} stacks, but Ebb deletes at most {most} together. Raise the parameter MaxStacks, or use ebb destroy."
+        );
+        Verdict::failed(RunResult::Refused, details)
+    }
+
     pub fn success(&self) -> Verdict {
         match self.is_plan {
             true => Verdict { result: RunResult::DryRun, ..Verdict::new(Outcome::WouldBeDeleted, "would be deleted") },
@@ -79,10 +93,10 @@ impl Words {
                 sentences.push(format!("The {} of {} stays: {why}.", remainder_in_words(one), stack_in_words(&list.stack)));
             }
         }
-        is_stuck |= swept.failure.is_some();
         let end = if has_deleted { self.success() } else { self.gone() };
-        if sentences.is_empty() && !is_stuck {
-            return end;
+        if sentences.is_empty() {
+            // No entry covers these warnings, or a run for leftovers would have come after the teardown.
+            return if has_deleted && !self.is_plan && preview.leftovers.is_empty() { self.deleted(swept) } else { end };
         }
         let problems = if is_stuck { swept.problems.join(" ") } else { String::new() };
         let details = format!("{} {problems}", text::first(&sentences, MOST_NAMED, " ")).trim().to_owned();
@@ -164,13 +178,13 @@ impl Words {
 
     /// Someone has kept or labelled the preview after its teardown had started.
     pub fn stays_in_part(&self, stays: Verdict, lost: &str) -> Verdict {
-        let details = format!("That came during the teardown. {lost} The first run after it has ended deletes the rest.");
+        let details = format!("Its teardown had begun by then. {lost} A later run deletes the rest.");
         stays.saying(Level::Warning, details)
     }
 }
 
 /// `table Orders`.
-pub(super) fn remainder_in_words(one: &Remainder) -> String {
+pub fn remainder_in_words(one: &Remainder) -> String {
     let name = one.id.split_once('/').map_or(one.id.as_str(), |(_, logical_id)| logical_id);
     text::display(&format!("{} {name}", one.noun))
 }

@@ -21,7 +21,7 @@ pub struct Swept {
     pub(super) has_way_out: bool,
     pub(super) commands: Vec<NextCommand>,
     /// The warnings about what stays in AWS although no state records it.
-    pub(super) not_deleted: Vec<String>,
+    pub not_deleted: Vec<String>,
     pub warnings: Vec<String>,
     pub reports: Vec<String>,
     /// The stacks that it has deleted, or that a dry run would, and those of which it has deleted data.

@@ -37,8 +37,14 @@ fn with_remains(standings: &[Standing]) -> Preview {
         unverified: false,
         why: None,
     });
-    let list =
-        ListOfLeftovers { stack: name("Shop-pr-42-Data"), is_ambiguous: false, has_data: true, remains: remains.collect() };
+    let list = ListOfLeftovers {
+        stack: name("Shop-pr-42-Data"),
+        is_ambiguous: false,
+        has_data: true,
+        lock: None,
+        keep: None,
+        remains: remains.collect(),
+    };
     Preview { leftovers: vec![list], ..preview(&[]) }
 }
 

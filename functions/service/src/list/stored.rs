@@ -10,7 +10,7 @@ use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::history::{Push, PushEnd};
 use ebb_model::cdkd::keys::{StateKey, kept_folder, parse_state_key};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackRef, root_of};
+use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackKey, StackRef, root_of};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::index::trees_of;
 use ebb_store::lock::is_active;
@@ -34,6 +34,8 @@ pub(crate) struct StoredStacks {
     locks: BTreeMap<StackRef, HeldLock>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
+    /// By key, also those of stacks that are gone.
+    all_keeps: BTreeMap<String, Object>,
     pub(crate) runs: RunFiles,
 }
 
@@ -62,16 +64,22 @@ impl StoredStacks {
             trees: trees_of(states, None, deps.guardrails.schemas),
             locks: held_locks(&locks, site, deps).await,
             keeps: BTreeMap::new(),
+            all_keeps: keeps,
             runs,
             objects,
         };
         for stack in stored.trees.iter().map(Tree::stack_ref) {
-            let key = site.key(&stack);
-            let meant = keeps.iter().filter(|(name, _)| is_meant_for(name, &key)).map(|(_, keep)| Kept::parse(&keep.body));
-            let end = |kept: &Option<Kept>| kept.as_ref().map_or(Millis::MAX, |kept| kept.until);
-            stored.keeps.extend(meant.max_by_key(end).filter(|kept| end(kept) > now).map(|kept| (stack, kept)));
+            let kept = stored.find_keep(&site.key(&stack), now);
+            stored.keeps.extend(kept.map(|kept| (stack, kept)));
         }
         Ok(stored)
+    }
+
+    /// Does what [`Self::keep`] does for any stack, also one without a state.
+    pub(crate) fn find_keep(&self, key: &StackKey, now: Millis) -> Option<Option<Kept>> {
+        let meant = self.all_keeps.iter().filter(|(name, _)| is_meant_for(name, key)).map(|(_, keep)| Kept::parse(&keep.body));
+        let end = |kept: &Option<Kept>| kept.as_ref().map_or(Millis::MAX, |kept| kept.until);
+        meant.max_by_key(end).filter(|kept| end(kept) > now)
     }
 
     /// The guardrail that refuses a plain teardown.

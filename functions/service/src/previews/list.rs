@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_api::list::HeldLock;
 use ebb_api::previews::{Previews, Wanted, WithLeftovers};
 use ebb_engine::guardrails::Protection;
+use ebb_engine::keeps::Kept;
 use ebb_engine::leftovers::remains::{Remainder, Standing, sort_remains};
 use ebb_engine::previews::{Keep, ListOfLeftovers, Lock, Patterns, Preview, PreviewStack};
 use ebb_engine::sweep::Tree;
@@ -25,7 +26,7 @@ const ANY_TIME: MadeWithin = MadeWithin { from: 0, until: Millis::MAX };
 pub async fn list(site: &Site, wanted: &Wanted, deps: &OverviewDeps) -> Result<Previews> {
     deps.guardrails.check_denied_options(&wanted.options)?;
     let reader = Reader { site, wanted, patterns: Patterns::parse(&wanted.patterns)?, deps };
-    let (stored, mut records, failures, lists) = tokio::try_join!(
+    let (stored, mut records, failures, mut lists) = tokio::try_join!(
         Box::pin(StoredStacks::read(site, deps)),
         previews::read_all(&*site.bucket, &site.prefix),
         reader.failures(),
@@ -50,6 +51,10 @@ pub async fn list(site: &Site, wanted: &Wanted, deps: &OverviewDeps) -> Result<P
             answer.fits_any_stack = true;
             stacks.push(PreviewStack { lock: Some(lock_of_preview(&lock)), ..PreviewStack::named(stack, numbers) });
         }
+    }
+    for (list, _) in &mut lists {
+        list.lock = stored.lock(&list.stack).map(lock_of_preview);
+        list.keep = stored.find_keep(&site.key(&list.stack), deps.services.clock.now()).as_ref().map(keep_of_preview);
     }
     answer.previews = reader.by_number(stacks, lists);
     if let Some(numbers) = &wanted.numbers {
@@ -119,10 +124,7 @@ impl Reader<'_> {
         if self.wanted.with_all_pushes {
             pushes = deps.index.runs.all_pushes(&*site.bucket, &stored.runs, &stack).await;
         }
-        let keep = stored.keep(&stack).map(|kept| match kept {
-            Some(kept) => Keep { until: Some(kept.last_minute()), who: kept.who.clone() },
-            None => Keep { until: None, who: String::new() },
-        });
+        let keep = stored.keep(&stack).map(keep_of_preview);
         Ok(Some(PreviewStack {
             last_push_at: stored.last_push_at(tree, site, deps).await,
             pushes,
@@ -162,7 +164,10 @@ impl Reader<'_> {
             }
             let has_data = remains.iter().any(|one| one.holds_data);
             let remains = if within.is_some() { remains } else { Vec::new() };
-            found.push((ListOfLeftovers { stack, is_ambiguous: numbers.len() > 1, has_data, remains }, numbers));
+            found.push((
+                ListOfLeftovers { stack, is_ambiguous: numbers.len() > 1, has_data, lock: None, keep: None, remains },
+                numbers,
+            ));
         }
         Ok(found)
     }
@@ -182,6 +187,13 @@ impl Reader<'_> {
         }
         previews.retain(|number, _| self.is_wanted(*number));
         previews.into_iter().map(|(number, preview)| Preview { number, ..preview }).collect()
+    }
+}
+
+fn keep_of_preview(kept: &Option<Kept>) -> Keep {
+    match kept {
+        Some(kept) => Keep { until: Some(kept.last_minute()), who: kept.who.clone() },
+        None => Keep { until: None, who: String::new() },
     }
 }
 

@@ -20,6 +20,12 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
         let night = records.night_after(&record.scope, if record.is_in_use() { now } else { due_at }, now);
         let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
         let goes_at = if record.is_in_use() || record.attention.is_some() || is_held { None } else { night };
+        // The sweep of the command is running now. It starts no stack whose pull request is in use again.
+        let is_in_own_sweep = matches!(&stack.next, Some(Next::Announced { sweep, .. }) if sweep.starts_with("pull-request"));
+        if is_in_own_sweep && record.is_in_use() {
+            stack.next = Some(Next::Stays { why: format!("pull request {} is in use again", record.number), is_problem: false });
+        }
+        let goes_at = if is_in_own_sweep { None } else { goes_at };
         let comes_at = if record.is_in_use() { night } else { goes_at };
         if let (Some(Next::Scheduled { at, announced_at, .. }), Some(comes_at)) = (&stack.next, comes_at)
             && comes_at < announced_at.unwrap_or(*at)
