@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews};
+use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, sweep_name};
 use ebb_engine::sweep::Select;
 use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::request::json::set;
@@ -117,7 +117,7 @@ impl Job<'_> {
             ClosedPreviews { repository, scope: self.scope.clone(), deletes_everything: delete.delete_everything, previews };
         let regions = Vec::from_iter(self.which.at.stack_region.clone());
         let select = Select { stacks: closed.roots(), regions, closed: Some(Box::new(closed)), ..Select::default() };
-        let name = self.which.number.map_or_else(|| "pull-requests".to_owned(), |number| format!("pull-request-{number}"));
+        let name = sweep_name(self.which.number);
         let options = if step == Step::Leftovers { delete.options_for_leftovers() } else { delete.options() };
         let confirm = self.is_real().then(|| name.clone());
         let mut request = Request { confirm, dry_run: !self.is_real(), plan, options, ..self.place.request() }.to_json();

@@ -15,6 +15,14 @@ use super::records::{Records, open_elsewhere};
 /// The command asks GitHub every 30 seconds. An older answer means that GitHub or the command has stopped.
 pub const OLDEST_ANSWER: Millis = 2 * MINUTE;
 
+/// The name of the command's sweep: a close has the number of its pull request, and a night has none.
+pub fn sweep_name(number: Option<u64>) -> String {
+    match number {
+        Some(number) => format!("pull-request-{number}"),
+        None => "pull-requests".to_owned(),
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ClosedPreviews {

@@ -2,6 +2,7 @@
 
 use ebb_api::list::{ListedStack, Next};
 use ebb_api::previews::PullRequestOfStack;
+use ebb_engine::previews::closed::sweep_name;
 use ebb_engine::previews::records::{ByStack, Records};
 use ebb_model::{Millis, StackRef};
 
@@ -21,7 +22,8 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
         let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
         let goes_at = if record.is_in_use() || record.attention.is_some() || is_held { None } else { night };
         // The sweep of the command is running now. It starts no stack whose pull request is in use again.
-        let is_in_own_sweep = matches!(&stack.next, Some(Next::Announced { sweep, .. }) if sweep.starts_with("pull-request"));
+        let own_sweeps = [sweep_name(None), sweep_name(Some(record.number))];
+        let is_in_own_sweep = matches!(&stack.next, Some(Next::Announced { sweep, .. }) if own_sweeps.contains(sweep));
         if is_in_own_sweep && record.is_in_use() {
             stack.next = Some(Next::Stays { why: format!("pull request {} is in use again", record.number), is_problem: false });
         }
@@ -44,5 +46,28 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
             goes_at,
             attention,
         });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn only_the_sweep_of_the_command_is_known_to_spare_a_reopened_preview() {
+        let name = json!({"stack": "Shop-pr-42", "region": "us-east-1"});
+        let record =
+            json!({"scope": "a", "number": 42, "stacks": [name], "state": {"is": "open"}, "isLabelled": false, "seenAt": 1});
+        let records = json!({"version": 1, "repository": {"id": 1, "name": "acme/shop"}, "nights": {}, "previews": [record]});
+        let records: [Records; 1] = [from_value(records).unwrap()];
+        for (sweep, stays) in [("pull-requests", true), ("pull-request-42", true), ("pull-requests-by-age", false)] {
+            let next = json!({"is": "announced", "sweep": sweep, "at": 3});
+            let mut stacks =
+                [from_value(json!({"stack": "Shop-pr-42", "region": "us-east-1", "status": [], "next": next})).unwrap()];
+            add_pull_requests(&mut stacks, &records, 2);
+            assert_eq!(matches!(stacks[0].next, Some(Next::Stays { .. })), stays, "{sweep}");
+        }
     }
 }
