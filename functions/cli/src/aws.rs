@@ -43,7 +43,7 @@ pub(crate) async fn config(global: &Global) -> Result<SdkConfig> {
         connector.set_connector_settings(settings.cloned()).set_sleep_impl(components.and_then(|parts| parts.sleep_impl()));
         connector.proxy_config(ProxyConfig::from_env()).build()
     });
-    let mut loader = aws_config::defaults(BehaviorVersion::v2026_01_12())
+    let mut loader = aws_config::defaults(BehaviorVersion::v2026_12_14())
         .http_client(http.clone())
         .retry_config(RetryConfig::standard().with_max_attempts(4))
         .timeout_config(TimeoutConfig::builder().connect_timeout(Duration::from_secs(5)).read_timeout(READ).build())

@@ -40,6 +40,7 @@ pub(crate) struct Http {
 impl Http {
     pub(crate) fn new(api_url: Url, authorization: Option<HeaderValue>) -> Result<Self, String> {
         // It fails only if the process already has a provider, which serves as well.
+        #[expect(deprecated, reason = "the AWS clients use ring, and a second provider would lengthen every build")]
         let _ = rustls::crypto::ring::default_provider().install_default();
         // reqwest's own redirects would turn a POST into a GET after a 301, and report that GET's success.
         let mut builder = Client::builder().user_agent("ebb").timeout(TIMEOUT).redirect(Policy::none());

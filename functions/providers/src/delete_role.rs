@@ -10,6 +10,7 @@ use crate::Cx;
 impl Cx<'_> {
     /// Sends a call of Cloud Control with the delete role of the type. The role in a target account may have the handlers'
     /// permissions itself and have no delete roles: if it may not pass one, Ebb repeats the call without.
+    #[expect(clippy::result_large_err, reason = "callers treat it like any other call of the SDK")]
     pub(crate) async fn with_delete_role<T, E, F>(
         &self,
         resource_type: &str,

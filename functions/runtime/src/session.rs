@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use aws_config::identity::IdentityCache;
 use aws_config::timeout::TimeoutConfig;
 use aws_config::{BehaviorVersion, ConfigLoader, Region};
 use aws_credential_types::Credentials;
@@ -22,7 +23,7 @@ use tokio::sync::{Mutex, OnceCell};
 
 /// The version of the SDK's default behavior. It is fixed, so that an upgrade of the SDK does not change it.
 pub(crate) fn behavior() -> BehaviorVersion {
-    BehaviorVersion::v2026_01_12()
+    BehaviorVersion::v2026_12_14()
 }
 
 pub(crate) const ATTEMPTS: u32 = 3;
@@ -153,6 +154,8 @@ fn loader() -> ConfigLoader {
     let timeouts = TimeoutConfig::builder().connect_timeout(CONNECT_TIMEOUT).operation_timeout(OPERATION_TIMEOUT).build();
     aws_config::defaults(behavior())
         .http_client(http)
+        // The default cache forgets nothing, but a container sees new credentials with every run in another account.
+        .identity_cache(IdentityCache::lazy().build())
         .retry_config(RetryConfig::standard().with_max_attempts(ATTEMPTS))
         .timeout_config(timeouts)
 }

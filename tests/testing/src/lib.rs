@@ -13,6 +13,9 @@ mod run;
 mod single_account;
 mod virtual_clock;
 
+// Cargo.toml names these crates only for their features. Without this, Cargo calls them unused.
+use {aws_sdk_s3 as _, aws_smithy_http_client as _, lambda_runtime as _, tracing_subscriber as _};
+
 pub use faulty_bucket::{Call, FaultRules, FaultyBucket};
 pub use memory_bucket::MemoryBucket;
 pub use recorded_history::{

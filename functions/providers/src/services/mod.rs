@@ -24,8 +24,8 @@ mod sqs;
 mod ssm;
 pub(crate) mod tags;
 
-cfg_if::cfg_if! {
-    if #[cfg(feature = "all-services")] {
+cfg_select! {
+    feature = "all-services" => {
         mod acm;
         mod api_gateway;
         mod api_gateway_v2;
@@ -60,6 +60,7 @@ cfg_if::cfg_if! {
         mod service_discovery;
         mod synthetics;
     }
+    _ => {}
 }
 
 use futures::TryFutureExt;

@@ -254,7 +254,7 @@ impl Script {
     /// Clients that call this script.
     pub(crate) fn clients(&self) -> Clients {
         let config = SdkConfig::builder()
-            .behavior_version(aws_config::BehaviorVersion::v2026_01_12())
+            .behavior_version(aws_config::BehaviorVersion::v2026_12_14())
             .region(Region::from_static("us-east-1"))
             .credentials_provider(aws_sdk_s3::config::SharedCredentialsProvider::new(aws_sdk_s3::config::Credentials::new(
                 "test", "test", None, None, "test",

@@ -136,7 +136,7 @@ impl Connector {
     fn into_config(self) -> SdkConfig {
         let connector = SharedHttpConnector::new(self);
         SdkConfig::builder()
-            .behavior_version(BehaviorVersion::v2026_01_12())
+            .behavior_version(BehaviorVersion::v2026_12_14())
             .region(Region::from_static(REGION))
             .endpoint_url("http://127.0.0.1")
             .credentials_provider(SharedCredentialsProvider::new(Credentials::new("AKID", "secret", None, None, "test")))

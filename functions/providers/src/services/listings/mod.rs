@@ -5,12 +5,13 @@
 
 mod ec2;
 mod stores;
-cfg_if::cfg_if! {
-    if #[cfg(feature = "all-services")] {
+cfg_select! {
+    feature = "all-services" => {
         mod caches;
         mod others;
         mod rds;
     }
+    _ => {}
 }
 
 use std::sync::Arc;
