@@ -4112,7 +4112,7 @@ Resources:
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
-          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
+          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
           - OwnTag:
               Fn::If:
               - ProtectTagHasValue
@@ -5937,6 +5937,8 @@ Resources:
           - dms:DeleteReplicationInstance
           - dms:DescribeReplicationInstances
           - dsql:UpdateClusterRecoveryConfiguration
+          - dynamodb:DeleteGlobalTableWitness
+          - dynamodb:DeleteTableReplica
           - ec2:DeleteClientVpnEndpoint
           - ec2:DeleteNetworkingFlexCostAllocationPolicies
           - ec2:DeleteTransitGatewayNetworkFunctionAttachment
@@ -8322,6 +8324,7 @@ Resources:
             - HasExtendedRights
             - config:PutThirdPartyServiceLinkedConfigurationRecorder
             - Ref: AWS::NoValue
+          - connect:DeleteAnalyticsDashboard
           - ds:DescribeDirectories
           - ds:UnauthorizeApplication
           - ds:UpdateAuthorizedApplication
@@ -8481,6 +8484,12 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - connect:DeleteAnalyticsWidget
+          - connect:DeleteContactFlowAlias
+          - connect:UntagResource
+          - datazone:DeleteDesignation
+          - datazone:GetDesignation
+          - datazone:UpdateDesignation
           - Fn::If:
             - HasExtendedRights
             - organizations:DeregisterDelegatedAdministrator
@@ -8791,11 +8800,16 @@ Resources:
           - resiliencehub:DeleteTestTemplate
           - resiliencehub:DeleteUserJourney
           - resiliencehub:GetPolicy
+          - resiliencehub:GetScoringConfiguration
           - resiliencehub:GetService
           - resiliencehub:GetSystem
           - resiliencehub:ListApps
           - resiliencehub:ListAssertions
           - resiliencehub:ListInputSources
+          - Fn::If:
+            - HasExtendedRights
+            - resiliencehub:PutScoringConfiguration
+            - Ref: AWS::NoValue
           - resiliencehub:UntagResource
           - resource-explorer-2:DeleteIndex
           - resource-explorer-2:DeleteView

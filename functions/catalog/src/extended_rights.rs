@@ -36,6 +36,8 @@ const WIDE: &[&str] = &[
     "cloudformation:StopStackSetOperation",
     // It ends the subscription of the whole account, with all users and dashboards.
     "quicksight:DeleteAccountSubscription",
+    // It lifts the scoring standard of a whole organization.
+    "resiliencehub:PutScoringConfiguration",
     // These let other roles act: a stack's service role, a function's role, an automation's role.
     "cloudformation:RollbackStack",
     "cloudformation:UpdateStack",
