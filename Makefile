@@ -27,7 +27,7 @@ CARGO_TEST := --workspace --no-fail-fast
 EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
-UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
+UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node_modules/.bin/tsx untaggable.ts)
 COMPILE := $(PY) .ci/compile.py
 # With ebb-testing, the tests use the other crates that the demo compiles.
 OF_DEMO := $(addprefix --package=ebb-,planner worker lock-keeper finalizer dashboard cli testing)
@@ -262,25 +262,25 @@ release: setup ## build the folder to publish from unchanged crates, and follow 
 	@$(PY) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)$(if $(filter dev,$(EBB_PROFILE)),-dev)"
 
 .PHONY: cdk
-cdk: wrapper ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
+cdk: wrapper ## test the CDK construct of infra/cdk and synthesize its example (needs Node 26)
 	@EBB_WRAPPER_CHECKED=1 EBB_PROFILE=dev infra/build
 	@cd infra/cdk && npm ci --silent && export RELEASE="$(CARGO_TARGET_DIR)/dist/build" && npm test && npm run synth
 	@$(UNTAGGABLE) | diff - functions/catalog/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
 
 .PHONY: workflows
-workflows: .ci/node/node_modules ## check the GitHub workflows and the action with actionlint and zizmor (needs Node 20)
+workflows: .ci/node/node_modules ## check the GitHub workflows and the action with actionlint and zizmor (needs Node 26)
 	@.ci/setup $(CHECKERS)
 	node .ci/node/workflows.mjs
 	node .ci/node/previews.mjs
 	$(EBB_VENV)/bin/zizmor --offline --quiet --strict-collection .github/workflows .github/actions/teardown/action.yml
 
 .PHONY: rights
-rights: .ci/node/node_modules ## check the tables of rights in tests/rights.md against the templates, with an IAM simulator (needs Node 20)
+rights: .ci/node/node_modules ## check the tables of rights in tests/rights.md against the templates, with an IAM simulator (needs Node 26)
 	@.ci/setup infra/requirements.txt
 	node .ci/node/rights.mjs $(EBB_VENV)/bin/python
 
 .PHONY: machines
-machines: .ci/node/node_modules ## check the state machines with AWS's language service for the Amazon States Language (needs Node 20)
+machines: .ci/node/node_modules ## check the state machines with AWS's language service for the Amazon States Language (needs Node 26)
 	node .ci/node/machines.mjs
 
 .ci/node/node_modules: .ci/node/package.json .ci/node/package-lock.json
@@ -295,7 +295,7 @@ registry: setup ## update functions/catalog/registry.json from the CloudFormatio
 	@$(PY) functions/catalog/registry.py
 
 .PHONY: untaggable
-untaggable: ## update functions/catalog/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 20)
+untaggable: ## update functions/catalog/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 26)
 	@cd infra/cdk && npm ci --silent
 	@$(UNTAGGABLE) > functions/catalog/untaggable.txt
 

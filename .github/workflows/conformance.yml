@@ -18,7 +18,7 @@ on:
 permissions: {}
 
 env:
-  RUSTUP_TOOLCHAIN: "1.95.0"
+  RUSTUP_TOOLCHAIN: "1.100.1"
 
 # A run is never cancelled for a newer one, because it has to clean up.
 concurrency:
@@ -37,22 +37,21 @@ jobs:
       CONFIRM: ${{ inputs.account }}
       SLOW: ${{ inputs.slow && '1' || '0' }}
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       # Only reads the cache of CI, because this job runs a package that is not pinned.
-      - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      - uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: ~/.cache/ebb
           key: ebb-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
-      # cdkd needs Node 22.12 or newer.
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
-          node-version: 24
+          node-version: 26
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       # Before the credentials, so that a failed build costs nothing.
       - run: make binaries build tests/interop/node_modules
-      - uses: aws-actions/configure-aws-credentials@7474bc4690e29a8392af63c5b98e7449536d5c3a # v4.3.1
+      - uses: aws-actions/configure-aws-credentials@789683517d297d8e6dae7a179e3ab5483a61a739 # v6.3.3
         with:
           role-to-assume: ${{ vars.SANDBOX_ROLE }}
           aws-region: ${{ inputs.region }}
@@ -64,7 +63,7 @@ jobs:
         if: always()
         run: |
           if [ -e ".conformance-$ACCOUNT.json" ]; then make conformance; fi
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: evidence

@@ -7,7 +7,7 @@ on:
 permissions: {}
 
 env:
-  RUSTUP_TOOLCHAIN: "1.95.0"
+  RUSTUP_TOOLCHAIN: "1.100.1"
 
 jobs:
   linux:
@@ -23,14 +23,14 @@ jobs:
     env:
       ARCHITECTURES: ${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       - run: make release
       # An artifact would lose the permissions of its files.
       - run: tar -cf "$ARCHITECTURES.tar" -C ~/.cache/ebb/target/dist "ebb-${GITHUB_REF_NAME#v}"
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: ${{ matrix.architecture }}
           path: ${{ matrix.architecture }}.tar
@@ -41,7 +41,7 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: rustup toolchain install --no-self-update --profile minimal --target x86_64-apple-darwin "$RUSTUP_TOOLCHAIN"
@@ -50,7 +50,7 @@ jobs:
           cp target/aarch64-apple-darwin/dist/ebb ebb-macos-arm64
           cp target/x86_64-apple-darwin/dist/ebb ebb-macos-x86_64
           ./ebb-macos-arm64 --version
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: macos
           path: ebb-macos-*
@@ -64,7 +64,7 @@ jobs:
       id-token: write # to sign the attestations
       attestations: write # to store them
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           merge-multiple: true
       - name: Join the folders
@@ -84,7 +84,7 @@ jobs:
           tar -czf "files/$release.tar.gz" "$release"
           # `infra/deploy --release URL` and the action read single files.
           find "$release" "$release/bin" -maxdepth 1 -type f ! -name ebb -exec cp {} files \;
-      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         with:
           subject-path: files/*
       - run: gh release create "$GITHUB_REF_NAME" files/* --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes

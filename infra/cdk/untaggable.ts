@@ -19,7 +19,7 @@ function instance(construct: any): cdk.CfnResource {
 const stack = new cdk.Stack();
 let count = 0;
 const untaggable = new Set<string>();
-for (const [, service] of Object.entries(cdk).filter(([name]) => /^(aws|alexa)_/.test(name))) {
+for (const [, service] of Object.entries<any>(cdk).filter(([name]) => /^(aws|alexa)_/.test(name))) {
   for (const construct of Object.values<any>(service).filter((member) => member?.CFN_RESOURCE_TYPE_NAME)) {
     const resource = instance(construct);
     if (!cdk.TagManager.isTaggable(resource) && !cdk.TagManager.isTaggableV2(resource)) {

@@ -90,7 +90,7 @@ runs:
     # A job of a pull request can read a cache of the default branch, but its own cache serves no other pull request.
     - id: cache
       if: steps.source.outputs.hash && !steps.release.outputs.downloaded
-      uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/ebb
         key: ebb-cli-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
@@ -112,7 +112,7 @@ runs:
     # actions/cache would save only after a job that succeeds, and one preview that stays fails the job of every night.
     - name: Save ebb
       if: steps.source.outputs.hash && !steps.release.outputs.downloaded && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/ebb
         key: ${{ steps.cache.outputs.cache-primary-key }}

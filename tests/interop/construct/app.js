@@ -3,7 +3,7 @@ const { createRequire } = require("node:module");
 const { join } = require("node:path");
 
 const ofConstruct = createRequire(join(__dirname, "../../../infra/cdk/package.json"));
-ofConstruct("ts-node/register/transpile-only");
+ofConstruct("tsx/cjs");
 const { App, Stack } = ofConstruct("aws-cdk-lib");
 const { Ebb } = ofConstruct("./ebb.ts");
 
