@@ -20,10 +20,11 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 # An item in one of these files is left out if it needs a module that is left out. All other modules are kept or left out whole.
-LISTS = ("client", "error_meta", "lens", "operation", "protocol_serde", "serde_util", "type_registry", "types", "types::builders", "types::error",
-         "types::error::builders", "waiters")
+LISTS = ("client", "error_meta", "lens", "operation", "protocol_serde", "schema_serde", "serde_util", "type_registry", "types", "types::builders",
+         "types::error", "types::error::builders", "waiters")
 CHILD = re.compile(r"^(?:pub(?:\(crate\))? )?mod (\w+);", re.MULTILINE)
 COMMENT = re.compile(r"^ *//.*\n", re.MULTILINE)
+IMPLEMENTED = re.compile(r"^impl crate::[\w:]+", re.MULTILINE)
 TYPE = re.compile(r"^pub use crate::(types::[\w:]+)::(\w+);", re.MULTILINE)
 
 
@@ -81,6 +82,13 @@ def copy_used(source: Path, copy: Path, wanted: set[str]) -> None:
             if parts:
                 yield homes.get(name, name)
 
+    # No path names a module of `schema_serde`. It implements methods for one type, so it stays with that type.
+    schemas: dict[str, list[str]] = {}
+    for module, path in files.items():
+        if module.startswith("schema_serde::") and (implemented := IMPLEMENTED.search(path.read_text())):
+            for home in needs(implemented[0]):
+                schemas.setdefault(home, []).append(module)
+
     common = [module for module in files if module.partition("::")[0] not in LISTS]
     wanted = wanted | names(r"\.(\w+)\(", (code(files[module]) for module in common))
     operations = {module.partition("::")[2] for module in files if re.fullmatch(r"operation::\w+", module)}
@@ -96,6 +104,7 @@ def copy_used(source: Path, copy: Path, wanted: set[str]) -> None:
             text = code(files[module])
             todo += [f"{module}::{child}" for child in CHILD.findall(text)]
             todo += needs(text)
+            todo += schemas.get(module, [])
             todo.append(module.replace("operation::", "client::"))  # the method that starts the operation
 
     def stays(module: str, item: str) -> bool:

@@ -18,17 +18,20 @@ from scripts import ROOT
 # Now, because the end-to-end tests put a cargo that refuses to build into the PATH of this process.
 CARGO = shutil.which("cargo") or "cargo"
 CLIENT = "aws-sdk-tiny-1.0.0"
+OPERATIONS = ("delete_thing", "list_things")
 FILES = {
     "Cargo.toml": """[package]\nname = "caller"\nedition = "2024"\n[lib]\npath = "functions/lib.rs"\n[dependencies]\naws-sdk-tiny = "1"\n""",
     # Cargo treats such a folder like the registry: it does not watch the files in it.
     ".cargo/config.toml": """[source.crates-io]\nreplace-with = "here"\n[source.here]\ndirectory = "vendor"\n""",
     f"vendor/{CLIENT}/.cargo-checksum.json": """{"files": {}}""",
     f"vendor/{CLIENT}/Cargo.toml": """[package]\nname = "aws-sdk-tiny"\nversion = "1.0.0"\nedition = "2021"\n""",
-    f"vendor/{CLIENT}/src/lib.rs": "pub mod client;\npub mod operation;\n",
+    f"vendor/{CLIENT}/src/lib.rs": "pub mod client;\npub mod operation;\nmod schema_serde;\n",
     f"vendor/{CLIENT}/src/client.rs": "pub struct Client;\nmod delete_thing;\nmod list_things;\n",
     f"vendor/{CLIENT}/src/operation.rs": "pub mod delete_thing;\npub mod list_things;\n",
-    **{f"vendor/{CLIENT}/src/operation/{name}.rs": "" for name in ("delete_thing", "list_things")},
-    **{f"vendor/{CLIENT}/src/client/{name}.rs": f"impl super::Client {{ pub fn {name}(&self) {{}} }}\n" for name in ("delete_thing", "list_things")},
+    f"vendor/{CLIENT}/src/schema_serde.rs": "mod delete_thing;\nmod list_things;\n",
+    **{f"vendor/{CLIENT}/src/operation/{name}.rs": "pub struct Input;\npub const USED: u8 = Input::SCHEMA;\n" for name in OPERATIONS},
+    **{f"vendor/{CLIENT}/src/schema_serde/{name}.rs": f"impl crate::operation::{name}::Input {{ pub const SCHEMA: u8 = 1; }}\n" for name in OPERATIONS},
+    **{f"vendor/{CLIENT}/src/client/{name}.rs": f"impl super::Client {{ pub fn {name}(&self) {{}} }}\n" for name in OPERATIONS},
 }
 
 
