@@ -16,6 +16,7 @@ from role_policies import APP, Installed
 
 # Actions that AWS lists for its own handlers of a type that the worker deletes itself, and why the worker does not need them.
 WAIVED = {
+    "application-autoscaling:*": "Cloud Control deletes the scaling targets of a global table, with a delete role",
     "billing:GetBillingViewData": "a budget is deleted without a read",
     "cloudwatch:PutMetricData": "the handler's own metrics",
     "ec2:DescribeAccountAttributes": "the handler of a serverless cache lists it; ElastiCache's delete names no network",

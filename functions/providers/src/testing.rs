@@ -26,6 +26,9 @@ pub(crate) use self::operation::NameOperation;
 pub(crate) use self::script::Script;
 use crate::{Cx, Providers, with_fence};
 
+/// CloudFront's API requires these fields in a `DistributionSummary`, and the SDK reads none without them.
+pub(crate) const REQUIRED_OF_DISTRIBUTION: &str = "<PriceClass>PriceClass_All</PriceClass><HttpVersion>HTTP2</HttpVersion>";
+
 /// The seconds until the next call, and the message.
 #[track_caller]
 pub(crate) fn in_progress(answer: Result<Progress, DeleteError>) -> (u64, String) {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::Script;
+use crate::testing::{REQUIRED_OF_DISTRIBUTION, Script};
 
 const ACCOUNT: &str = "123456789012";
 pub(super) const CERTIFICATE: &str = "arn:aws:acm:us-east-1:123456789012:certificate/0f1e";
@@ -78,7 +78,9 @@ pub(super) fn distribution(certificate: &str, is_enabled: bool, status: &str) ->
 
 fn distributions(origin: &str) -> (&'static str, String) {
     let origins = format!("<Origins><Items><Origin><Id>o</Id><DomainName>d</DomainName>{origin}</Origin></Items></Origins>");
-    let summary = format!("<DistributionSummary><Id>E1</Id><Enabled>true</Enabled>{origins}</DistributionSummary>");
+    let summary = format!(
+        "<DistributionSummary><Id>E1</Id><Enabled>true</Enabled>{origins}{REQUIRED_OF_DISTRIBUTION}</DistributionSummary>"
+    );
     ("ListDistributions", format!("<DistributionList><Items>{summary}</Items></DistributionList>"))
 }
 

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::cases::items;
 use super::files;
-use crate::testing::{Bench, Script};
+use crate::testing::{Bench, REQUIRED_OF_DISTRIBUTION, Script};
 
 fn text<'r>(row: &'r Row, property: &str) -> &'r str {
     row.properties.get(property).and_then(Value::as_str).unwrap_or_default()
@@ -92,7 +92,7 @@ fn aws(rows: &[Row]) -> Script {
             "<Origin><Id>o</Id><DomainName>d</DomainName><OriginAccessControlId>{control}</OriginAccessControlId></Origin>"
         );
         format!(
-            "<DistributionSummary><Id>{}</Id><Enabled>true</Enabled><Origins><Items>{origin}</Items></Origins></DistributionSummary>",
+            "<DistributionSummary><Id>{}</Id><Enabled>true</Enabled><Origins><Items>{origin}</Items></Origins>{REQUIRED_OF_DISTRIBUTION}</DistributionSummary>",
             id(row)
         )
     });

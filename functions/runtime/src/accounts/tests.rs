@@ -40,7 +40,8 @@ async fn the_account_is_cached() {
 #[tokio::test(start_paused = true)]
 async fn an_unknown_account_is_an_error_that_is_not_cached() {
     let expired = r#"<ErrorResponse><Error><Code>ExpiredToken</Code><Message>m</Message></Error></ErrorResponse>"#;
-    let (accounts, _) = accounts([answer(403, expired), answer(200, IDENTITY)]);
+    // The SDK tries three times.
+    let (accounts, _) = accounts([answer(403, expired), answer(403, expired), answer(403, expired), answer(200, IDENTITY)]);
     let run_error = accounts.account(None, "run").await.unwrap_err();
     assert_eq!(run_error.run_result, RunResult::AccessDenied);
     assert!(run_error.message.contains("ExpiredToken"), "{run_error}");

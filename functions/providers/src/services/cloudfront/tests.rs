@@ -1,7 +1,7 @@
 use ebb_model::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::json;
 
-use crate::testing::{Bench, Script, assert_fenced, assert_not_addressed, assert_passes};
+use crate::testing::{Bench, REQUIRED_OF_DISTRIBUTION, Script, assert_fenced, assert_not_addressed, assert_passes};
 
 const TYPE: &str = "AWS::CloudFront::Distribution";
 const CONFIG: &[&str] = &["GET ", "/distribution/E1/config "];
@@ -205,7 +205,9 @@ async fn the_message_names_the_distribution_that_uses_the_resource() {
     for access in ACCESS {
         let summary = |id: &str, origin: &str| {
             let origin = format!("<Origin><Id>o</Id><DomainName>d</DomainName>{origin}</Origin>");
-            format!("<DistributionSummary><Id>{id}</Id><Origins><Items>{origin}</Items></Origins></DistributionSummary>")
+            format!(
+                "<DistributionSummary><Id>{id}</Id><Origins><Items>{origin}</Items></Origins>{REQUIRED_OF_DISTRIBUTION}</DistributionSummary>"
+            )
         };
         let other = access.4.replace("X1", "X12");
         let page = |items: &str, more: &str| {
