@@ -139,8 +139,9 @@ pub(crate) fn short(definition: &Command, words: &[String]) -> Option<Command> {
         let first_sentence = help.split(". ").next().unwrap_or_default().to_owned();
         arg.hide(!is_shown).help_heading(None).help(first_sentence)
     };
-    // Ebb prints the whole `unlock` and `report` commands when someone needs them.
-    let rare = ["help", "completions", "unlock", "report"].into_iter().filter(|name| command.find_subcommand(name).is_some());
+    // Ebb prints the whole `watch`, `unlock` and `report` commands when someone needs them.
+    let rare =
+        ["help", "completions", "watch", "unlock", "report"].into_iter().filter(|name| command.find_subcommand(name).is_some());
     let command =
         Vec::from_iter(rare).into_iter().fold(command, |command, name| command.mut_subcommand(name, |sub| sub.hide(true)));
     let more = format!("`{} --help` has the rest.", below("ebb", &path).trim_end());

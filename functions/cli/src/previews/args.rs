@@ -30,7 +30,7 @@ pub(super) enum PreviewsCommand {
 
 #[derive(clap::Args)]
 pub(super) struct Which {
-    /// The names of a pull request's stacks, such as 'Shop-pr-{number}-*'
+    /// A pull request's stacks, such as 'Shop-pr-{number}-*'
     #[arg(value_name = "PATTERN", required = true)]
     patterns: Vec<String>,
     /// Only the preview of this pull request
@@ -39,8 +39,8 @@ pub(super) struct Which {
     /// How long a preview stays whole after a close without a merge: 0, 90min, 3d
     #[arg(long, value_name = "TIME", default_value = "24h", value_parser = grace)]
     pub(super) grace: Millis,
-    /// The repository on GitHub. The command also reads GITHUB_TOKEN and GITHUB_API_URL
-    #[arg(long, value_name = "OWNER/NAME", env = "GITHUB_REPOSITORY")]
+    /// The repository on GitHub, by default GITHUB_REPOSITORY. The command also reads GITHUB_TOKEN and GITHUB_API_URL
+    #[arg(long, value_name = "OWNER/NAME", env = "GITHUB_REPOSITORY", hide_env = true)]
     repository: Option<String>,
     #[command(flatten)]
     pub(super) at: StackFlags,
