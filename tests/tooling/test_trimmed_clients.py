@@ -29,8 +29,8 @@ FILES = {
     f"vendor/{CLIENT}/src/client.rs": "pub struct Client;\nmod delete_thing;\nmod list_things;\n",
     f"vendor/{CLIENT}/src/operation.rs": "pub mod delete_thing;\npub mod list_things;\n",
     f"vendor/{CLIENT}/src/schema_serde.rs": "mod delete_thing;\nmod list_things;\n",
-    **{f"vendor/{CLIENT}/src/operation/{name}.rs": "pub struct Input;\npub const USED: u8 = Input::SCHEMA;\n" for name in OPERATIONS},
-    **{f"vendor/{CLIENT}/src/schema_serde/{name}.rs": f"impl crate::operation::{name}::Input {{ pub const SCHEMA: u8 = 1; }}\n" for name in OPERATIONS},
+    **{f"vendor/{CLIENT}/src/operation/{name}.rs": "pub struct Input;\npub const USED: u8 = Input::ID;\n" for name in OPERATIONS},
+    **{f"vendor/{CLIENT}/src/schema_serde/{name}.rs": f"impl crate::operation::{name}::Input {{ pub const ID: u8 = 1; }}\n" for name in OPERATIONS},
     **{f"vendor/{CLIENT}/src/client/{name}.rs": f"impl super::Client {{ pub fn {name}(&self) {{}} }}\n" for name in OPERATIONS},
 }
 
