@@ -120,14 +120,14 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
     doubtful
 }
 
-/// Returns the data with `Retain` that no deployment has made, if the request spares that. A preview goes with what it has made, and
-/// not with a table that someone has imported into it.
+/// Returns the data with `Retain` that someone may have imported, if the request spares that. A preview goes only with what it has
+/// made. If a replacement has made the data, the run for leftovers proves that by AWS's date, and deletes it.
 pub fn imported(nodes: &[Node], run: &Run, history: &History) -> Reasons {
     let mut doubtful = Reasons::new();
     if run.options.spares_imported {
         for Node { id, row, .. } in released(nodes, run).into_iter().map(|n| &nodes[n]) {
-            if is_store(&row.resource_type) && history.is_imported(row) {
-                doubtful.insert(id.clone(), "no deployment of this stack has made it, so someone has imported it".to_owned());
+            if is_store(&row.resource_type) && history.came_without_create(row) {
+                doubtful.insert(id.clone(), "no event shows its create, so someone may have imported it".to_owned());
             }
         }
     }

@@ -76,6 +76,8 @@ pub(super) struct Creates {
     removed: BTreeSet<Name>,
     /// These have come back into the stack without a create, so someone has imported them.
     imported: BTreeSet<Name>,
+    /// Whether the events of a deployment are there, and cdkd has deleted none.
+    has_all_events: bool,
     /// What holds for a resource whose create may be among the deleted events.
     before_events: Option<Made>,
     /// The name of the outermost stack, in lower case.
@@ -93,6 +95,7 @@ impl Creates {
             let before = runs[0].first_event_at();
             creates.before_events = Some(Made { after: 0, before, is_create_seen: false, last_deployed_at });
         }
+        creates.has_all_events = creates.before_events.is_none();
         let mut current = BTreeMap::new();
         let mut is_before_any_state = creates.before_events.is_none();
         for run in runs {
@@ -132,12 +135,14 @@ impl Creates {
         if self.removed.contains(&Name::from_row(row)?) { None } else { self.for_unrecorded(row) }
     }
 
-    /// Says whether the events show that no deployment has made a resource of today's states. That takes the events of all
-    /// deployments, unless it has come back after its removal.
-    pub(super) fn is_imported(&self, row: &Row) -> bool {
+    /// Says whether the events show that a resource of today's states has come into its stack without a create. That is an import,
+    /// or a replacement that looks like one.
+    pub(super) fn came_without_create(&self, row: &Row) -> bool {
         let Some(name) = Name::from_row(row) else { return false };
-        let has_all_events = !self.by_name.is_empty() && self.before_events.is_none();
-        self.imported.contains(&name) || self.removed.contains(&name) || has_all_events && !self.by_name.contains_key(&name)
+        if self.imported.contains(&name) || self.removed.contains(&name) {
+            return true;
+        }
+        self.by_name.get(&name).map_or(self.has_all_events, |create| !create.made.is_create_seen)
     }
 
     /// Returns when a deployment has made a resource that has left its state, or `None` if nothing shows that one has.

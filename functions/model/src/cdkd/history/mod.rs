@@ -258,9 +258,9 @@ impl History {
         self.has_versions = false;
     }
 
-    /// Says whether the events show that someone has imported a resource of today's states.
-    pub fn is_imported(&self, row: &Row) -> bool {
-        self.creates.is_imported(row)
+    /// Says whether the events show that a resource of today's states has come into its stack without a create, as after an import.
+    pub fn came_without_create(&self, row: &Row) -> bool {
+        self.creates.came_without_create(row)
     }
 
     /// Returns when a deployment has made a resource of today's states, or `None` if nothing shows that one has.

@@ -19,6 +19,13 @@ fn everything() -> Value {
     json!({"deleteData": true, "deleteRetained": true, "deleteLogs": true, "removeProtection": true, "skipFinalSnapshot": true})
 }
 
+/// The options that the sweep of `delete-everything` gives a teardown.
+fn sparing() -> Value {
+    let mut options = everything();
+    options["sparesImported"] = true.into();
+    options
+}
+
 impl Closed {
     async fn after(name: &str, teardown: Value) -> Closed {
         Closed::from_history(RecordedHistory::read(name).unwrap(), teardown).await
@@ -69,7 +76,7 @@ async fn what_deployments_have_left_goes_without_a_confirmation() {
         "log-group-removed",
         "bucket-key-renamed",
     ] {
-        for teardown in [json!({}), everything()] {
+        for teardown in [json!({}), everything(), sparing()] {
             for history in RecordedHistory::in_both_forms(name) {
                 let mut closed = Closed::from_history(history, teardown.clone()).await;
                 assert_eq!(closed.survivors().await, [""; 0], "{name} after {teardown}");
@@ -174,16 +181,35 @@ async fn an_imported_table_stays_and_the_key_beside_it_goes() {
 
 #[tokio::test(start_paused = true)]
 async fn the_teardown_spares_a_retained_table_that_someone_has_imported_and_nothing_that_a_deployment_has_made() {
-    let mut sparing = everything();
-    sparing["sparesImported"] = true.into();
-    let mut closed = Closed::after("imported", sparing.clone()).await;
+    let mut closed = Closed::after("imported", sparing()).await;
     assert_eq!(closed.survivors().await, [TABLE]);
     assert_eq!(closed.standing(TABLE).await, Standing::Unproven);
     assert!(!Closed::after("imported", everything()).await.preview.has(TABLE));
     for name in ["control", "updated", "replaced-late", "bucket-new-key"] {
-        let (spared, plain) = (Closed::after(name, sparing.clone()).await, Closed::after(name, everything()).await);
+        let (spared, plain) = (Closed::after(name, sparing()).await, Closed::after(name, everything()).await);
         assert_eq!(spared.preview.aws, plain.preview.aws, "{name}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_imported_table_also_stays_if_no_deployment_has_created_anything() {
+    let mut history = RecordedHistory::read("imported").unwrap();
+    for version in history.versions.iter_mut().filter(|version| version.key.ends_with(".jsonl")) {
+        let body = version.body.as_mut().unwrap();
+        *body = body.split_inclusive('\n').filter(|line| !line.contains(r#""CREATE""#)).collect();
+    }
+    assert!(Closed::from_history(history, sparing()).await.survivors().await.contains(&TABLE.into()));
+}
+
+// An import under the logical ID of an earlier table leaves the same events as this replacement.
+#[tokio::test(start_paused = true)]
+async fn a_table_that_an_update_has_brought_goes_only_when_the_date_of_aws_has_proven_it() {
+    let mut closed = Closed::after("replaced", sparing()).await;
+    let list = closed.preview.list().await;
+    let new = list.iter().find(|entry| entry.physical_id == "replaced-ordersa9b65338-v2").unwrap();
+    assert!(closed.preview.exists(&new.physical_id));
+    assert!(!new.is_dated_within(closed.within, Some(closed.within.from + 1)));
+    assert_eq!(closed.survivors().await, [""; 0]);
 }
 
 #[tokio::test(start_paused = true)]
