@@ -25,6 +25,9 @@ def create(app, resource):
         return app.emulator.client("kms").create_key()["KeyMetadata"]["KeyId"]
     if resource["type"] == "AWS::SQS::Queue":
         return app.emulator.client("sqs").create_queue(QueueName=resource["id"].rpartition("/")[2])["QueueUrl"]
+    if resource["type"] == "AWS::SSM::Parameter":
+        app.emulator.client("ssm").put_parameter(Name=resource["id"], Value="on", Type="String")
+        return resource["id"]
     assert resource["type"] == "AWS::DynamoDB::Table", resource
     create_table(app, resource["id"])
     return resource["id"]

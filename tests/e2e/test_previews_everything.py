@@ -114,7 +114,18 @@ def test_a_close_waits_for_the_night_that_deletes_its_leftovers_and_an_imported_
         close = pool.submit(team.beside(tmp_path / "close").run, "pull_request", 42, lock_wait="")
         until(lambda: close.done() or sum(call["id"] == counted for call in team.app.emulator.fired()) >= 3)
     assert (night.result().code, close.result().code, tables_of(team)) == (0, 0, [])
+    assert close.result().outcomes == {42: "doubtful"}
     assert [table for table in team.app.emulator.client("dynamodb").list_tables()["TableNames"] if table.startswith("imported-")]
+
+
+def test_without_it_a_keep_of_leftovers_hides_no_refusal_of_another_stack(team):
+    data = with_retained_tables(team, "42-Data", "Orders")
+    assert team.ebb("destroy", data.name, "--yes").code == 0 and team.ebb("keep", data.name, "--for", "1d").code == 0
+    ledger = seed.StackBuilder(team.app.emulator, f"{team.name}-pr-42-Ledger")
+    seed.table(ledger, "Entries", protected=True)
+    ledger.write(lastModified=days_ago(2))
+    assert team.run("pull_request", 42, delete_everything="false").outcomes == {42: "failed"}
+    assert (team.run("pull_request", 42).outcomes, exist(ledger)) == ({42: "kept"}, [True])
 
 
 def test_it_needs_allow_delete_retained(app, tmp_path, name):

@@ -118,7 +118,13 @@ impl Job<'_> {
         Ok(Answer { pull: self.github.pull_request(number).await?, asked_at })
     }
 
-    async fn case(&self, preview: Preview, all: &[Records], asks_about_gone: bool) -> Case {
+    async fn case(&self, mut preview: Preview, all: &[Records], asks_about_gone: bool) -> Case {
+        // A run that deletes no leftovers only names them, so what holds them does not hold the preview's stacks.
+        if !self.deletes_everything() {
+            for list in &mut preview.leftovers {
+                (list.lock, list.keep) = (None, None);
+            }
+        }
         let terms = Terms { grace: self.which.grace, ..Terms::default() };
         let mut case = Case { preview, answer: None, terms, was_seen_closed: false, expects_night: false };
         if case.preview.is_empty() && !asks_about_gone {

@@ -40,7 +40,7 @@ impl Job<'_> {
     /// Takes each preview to its end, and returns a row for each.
     pub(super) async fn work_off(&self, Look { cases, listing }: Look) -> Result<Vec<Row>> {
         let mut works = Vec::from_iter(cases.into_iter().map(Work::new));
-        self.add_remains(&mut works).await?;
+        self.add_remains(works.iter_mut().collect()).await?;
         self.tell_first_look(&mut works, &listing.records).await;
         self.max_stacks.set(listing.max_stacks);
         let most_stacks = listing.max_stacks.clamp(1, MOST_STACKS);
@@ -64,8 +64,8 @@ impl Job<'_> {
     }
 
     /// Asks for the single leftovers of the due previews. Only now are their dates known.
-    async fn add_remains(&self, works: &mut [Work]) -> Result<()> {
-        let mut works = Vec::from_iter(works.iter_mut().filter(|work| !work.case.preview.leftovers.is_empty()));
+    async fn add_remains(&self, mut works: Vec<&mut Work>) -> Result<()> {
+        works.retain(|work| self.deletes_everything() && !work.case.preview.leftovers.is_empty());
         let made_within = Vec::from_iter(works.iter().filter_map(|work| Some((work.number(), work.within?))));
         if made_within.is_empty() {
             return Ok(());
@@ -82,17 +82,25 @@ impl Job<'_> {
 
     /// Looks at the previews again. If Ebb does not answer, they end with that error.
     pub(super) async fn see_again(&self, mut works: Vec<Work>) -> Back {
-        match self.look_again(works.iter().map(|work| (work.number(), work.within)).collect()).await {
-            Ok(look) => {
-                for case in look.cases {
-                    if let Some(work) = works.iter_mut().find(|work| work.number() == case.preview.number) {
-                        work.see(case);
-                    }
-                }
-                Back { going_on: works, ..Back::default() }
-            }
+        match self.renew(&mut works).await {
+            Ok(()) => Back { going_on: works, ..Back::default() },
             Err(error) => Back::failed(works, &error),
         }
+    }
+
+    async fn renew(&self, works: &mut [Work]) -> Result<()> {
+        let mut cases = self.look_again(works.iter().map(|work| (work.number(), work.within)).collect()).await?.cases;
+        // A preview that has waited for a lock gets its dates only with this look, which therefore lacks its single leftovers.
+        let mut undated = Vec::new();
+        for work in works {
+            let Some(n) = cases.iter().position(|case| case.preview.number == work.number()) else { continue };
+            let had_dates = work.within.is_some();
+            work.see(cases.swap_remove(n));
+            if !had_dates {
+                undated.push(work);
+            }
+        }
+        self.add_remains(undated).await
     }
 
     async fn wait(&self, work: Work) -> Back {

@@ -40,7 +40,7 @@ pub fn body(marker: &str, row: &Row, earlier: Option<&str>) -> String {
     for list in &row.left.leftovers {
         let stack = code(&list.stack.stack);
         if list.remains.is_empty() && list.has_data {
-            stays.push(format!("- The retained data of {stack}, until a person or a schedule deletes it. `ebb restore` brings the stack back with it"));
+            stays.push(format!("- The retained data of {stack}, until a person or a schedule deletes it. `ebb restore` may bring the stack back with it"));
         }
         for one in list.remains.iter().filter(|one| !one.unverified) {
             stays.push(format!("- {} of {stack}: {}", code(&remainder_in_words(one)), why_it_stays(one.standing)));
