@@ -67,6 +67,19 @@ fn the_dismissed_snapshot_of_one_life_does_not_hold_the_key_of_another() {
 }
 
 #[test]
+fn the_dismissed_snapshot_of_a_database_that_was_once_retained_does_not_hold_its_password() {
+    let (mut story, password) = (Story::default(), secret("Password").retained());
+    let database = database("Db").password(&password);
+    leave(&mut story, "Preview1", &[&password, &database.retained()]);
+    leave(&mut story, "Preview1", &[&password, &database]);
+    let snapshot = story.snapshots(&database).remove(0);
+    story.dismiss_id("Preview1", &snapshot);
+    story.tidy_for_weeks(WEEKS);
+    story.is_gone(&[&database, &password]);
+    story.check(story.snapshots_of(&database) == 1, "the dismissed snapshot stays");
+}
+
+#[test]
 fn the_choice_for_a_table_ends_when_ebb_deletes_its_namesake() {
     for (is_dismissed, policy) in [(true, "Delete"), (false, "Retain")] {
         let (mut story, table) = (Story::default(), table("Orders").retained());

@@ -12,7 +12,7 @@ use super::holder::{Holder, Mark};
 use super::paths::MarkPaths;
 use super::{choices, key_marks, key_of, own_key_mark};
 use crate::leftovers::Entry;
-use crate::retention::needs::{data_holders, keys_of_deleted_databases};
+use crate::retention::needs::{data_holders, keys_of_deleted_databases, secrets_of_deleted_databases};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status};
 
 /// The entries of the marks that the store has read, by their paths.
@@ -180,6 +180,10 @@ pub fn after_deletes<'a>(record: &'a RunRecord, graph: &'a Graph) -> Vec<MarkSte
         for path in [needed_key(key), paths.kms_key(key)] {
             step.add(path, Change::EndWithData(run, node));
         }
+    }
+    // A snapshot needs no password, but the entry of its database would last as long as the snapshot.
+    for (database, secret) in secrets_of_deleted_databases(record, graph) {
+        step.add(paths.resource(secret), Change::EndWithData(run, database));
     }
     vec![step]
 }

@@ -125,15 +125,34 @@ pub fn outside_key_holders(record: &RunRecord) -> BTreeMap<String, Vec<Holder>> 
     needed
 }
 
-/// Returns the data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only
-/// if the run itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
-pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
+/// Returns the data stores that the run has deleted. A database counts only if the run itself has deleted it. If someone else
+/// deleted it before, they may have taken a snapshot that needs its key.
+fn deleted_stores<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<&'a Node> {
     let is_deleted = |node: &&Node| {
         let leaves_copies = ebb_catalog::find(&node.row.resource_type).snapshot.is_some();
         record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !(row.already && leaves_copies))
     };
-    let stores = graph.nodes().iter().filter(is_deleted).filter(|node| is_data(&node.row.resource_type));
+    graph.nodes().iter().filter(is_deleted).filter(|node| is_data(&node.row.resource_type)).collect()
+}
+
+/// Returns the data stores that the run has deleted, each with the ID or an alias of a key that it named.
+pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
+    let stores = deleted_stores(record, graph).into_iter();
     stores.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
+}
+
+/// Returns the databases that the run has deleted, each with every secret that it has retained. Any of these may have been the
+/// password when an earlier run retained the database.
+pub(crate) fn secrets_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a Node)> {
+    let mut databases = deleted_stores(record, graph);
+    databases.retain(|node| ebb_catalog::find(&node.row.resource_type).snapshot.is_some());
+    let mut pairs = Vec::new();
+    for node in graph.nodes() {
+        if node.row.resource_type == SECRET && record.resources.get(&node.id).is_some_and(ResourceRecord::is_retained) {
+            pairs.extend(databases.iter().map(|database| (*database, node)));
+        }
+    }
+    pairs
 }
 
 /// Returns the keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.

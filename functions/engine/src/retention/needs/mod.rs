@@ -33,7 +33,7 @@ pub(crate) use dns_records::staying_records;
 pub(crate) use emptied_elsewhere::EmptiedElsewhere;
 pub use emptied_elsewhere::{emptied_by_helper, emptied_elsewhere};
 pub(crate) use emptiers::{emptiers, emptiers_among};
-pub(crate) use keys::{add_to_keys, key_id, keys_named_by, why_copy_stays};
+pub(crate) use keys::{add_to_keys, key_id, keys_named_by, secrets_of_deleted_databases, why_copy_stays};
 pub use keys::{
     aliases, data_holders, key_holders, keys_of_deleted_databases, orphan_key_holders, outside_key_holders, own_keys,
     unwritten_key_holders,
