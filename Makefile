@@ -315,7 +315,7 @@ types: ## update docs/reference/supported-types.md, the delete policies and the 
 	@$(MAKE) templates
 
 .PHONY: templates
-templates: setup ## update infra/template.yaml, infra/target-role.yaml, infra/interface.json and docs/reference/parameters.md from infra/*.source.yaml and the delete policies
+templates: setup ## update infra/template.yaml, infra/target-role.yaml, infra/teardown.asl.json, infra/interface.json and docs/reference/parameters.md from infra/*.source.* and the delete policies
 	@$(PY) infra/render.py
 	@$(PY) .ci/parameters_page.py
 

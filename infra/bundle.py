@@ -19,7 +19,7 @@ from source_commit import source_commit
 HERE = Path(__file__).resolve().parent
 # What only a build needs.
 NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
-                 "protect_tag.py", "README.md", "render.py", "*.source.yaml", *PARTS)
+                 "protect_tag.py", "README.md", "render.py", "*.source.*", "teardown_machine.py", *PARTS)
 # The messages of the installer and of the command name pages of the docs, and the guide leaves the Action's inputs to its README.
 DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", ".github/actions/teardown/README.md", "infra/cdk/README.md")
 # The construct has to fit the template of its version.

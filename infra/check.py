@@ -26,9 +26,8 @@ LAMBDA_FAULTS = {"Lambda.ServiceException", "Lambda.AWSLambdaException", "Lambda
 # What a state may retry besides Lambda's own faults: Ebb's error ExecutionNotFound, and every crash of a function that is safe to call again.
 # The worker is not called again after a crash: the crash is a result, and the planner decides what follows.
 RETRIED = {
-    ("teardown", "Check the request"): {"ExecutionNotFound", "States.ALL"},
-    ("teardown", "End the dry run"): {"States.ALL"},
-    ("teardown", "Start the keeper"): {"States.ALL"},
+    ("teardown", "Open the run"): {"ExecutionNotFound", "Error", "KeeperNotStarted", "States.ALL"},
+    ("teardown", "Plan"): {"States.ALL"},
     ("teardown", "Take the lock"): {"ExecutionNotFound", "Error", "States.ALL"},
     ("segment", "Plan"): {"States.ALL"},
     ("keeper", "Close"): {"States.ALL"},
@@ -47,11 +46,10 @@ RETRIED = {
     ("notify", "Publish to the topic"): {"States.ALL"},
 }
 SYNC = "states:startExecution.sync:2"
-CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.Execution.RedriveCount", "$$.State.RetryCount", "$$.Map.Item.Value"}
+CONTEXT = {"$$.Execution.Id", "$$.Execution.Name", "$$.Execution.RedriveCount", "$$.State.RetryCount", "$$.Map.Item.Value"}
 # The members that a state's data can have: those that the machine keeps, and the errors and answers that states add.
 MEMBERS = {
-    "teardown": {"workers", "run", "segment", "plan", "next", "error", "cause", "output", "lock", "lastSegment", "crash", "report", "closing",
-                 "firstWave", "results"},
+    "teardown": {"run", "segment", "plan", "results", "lockWait", "task", "crash", "report", "closing"},
     "segment": {"run", "segment", "plan", "results", "task", "crash", "teardownProtocol"},
     "keeper": {"workers", "execution", "run", "answer", "closed", "task", "end"},
     "sweep": {"sweep", "location", "locations", "next", "error", "cause", "selected", "authorized", "at", "wave", "results", "item", "ended", "end", "crash", "wording", "report"},

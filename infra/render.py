@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Renders the CloudFormation templates from the sources beside this file: template.source.yaml, target-role.source.yaml.
 
-    render.py               writes template.yaml, target-role.yaml and interface.json beside this file
+    render.py               writes template.yaml, target-role.yaml, teardown.asl.json and interface.json beside this file
     render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json
 
 The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
@@ -16,6 +16,7 @@ import sys
 import yaml
 
 import protect_tag
+import teardown_machine
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "schedules.yaml", "console.yaml", "team.yaml")
@@ -106,6 +107,8 @@ def interface() -> dict:
 def outdated() -> list[str]:
     """The generated files that differ from what their sources give."""
     names = [name for name in ROLES if yaml.load((HERE / name).read_text(), Loader) != render(name)]
+    if teardown_machine.FILE.read_text() != teardown_machine.text():
+        names.append(teardown_machine.FILE.name)
     return names if json.loads((HERE / INTERFACE).read_text()) == interface() else [*names, INTERFACE]
 
 
@@ -135,6 +138,7 @@ def main(directory=None):
         for name in ROLES:
             (HERE / name).write_text(as_yaml(name))
         (HERE / INTERFACE).write_text(json.dumps(interface(), indent=1) + "\n")
+        teardown_machine.FILE.write_text(teardown_machine.text())
         return
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)

@@ -406,6 +406,14 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement: [*ReadOldStates]
+        - PolicyName: start-keepers
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: StartKeepers
+                Effect: Allow
+                Action: states:StartExecution
+                Resource: !Ref KeeperStateMachine
         # An announcement gives the earlier time of another sweep.
         - PolicyName: list-sweeps
           PolicyDocument:
@@ -516,7 +524,7 @@ Resources:
     Properties:
       <<: *function
       FunctionName: !Sub "${AWS::StackName}-lock-keeper"
-      Description: Takes, renews and force-unlocks the lock of a stack
+      Description: Renews and force-unlocks the lock of a stack
       Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}lock-keeper-${Architecture}.zip"}
       # To save data, it reads the states of each teardown that runs.
       MemorySize: !Ref FunctionMemory
@@ -600,11 +608,10 @@ Resources:
         Protocol: *protocol
         Partition: !Ref AWS::Partition
         PlannerArn: !GetAtt PlannerFunction.Arn
-        LockKeeperArn: !GetAtt LockKeeperFunction.Arn
         FinalizerArn: !GetAtt FinalizerFunction.Arn
         WorkerArn: !GetAtt WorkerFunction.Arn
         SegmentMachineArn: !Ref SegmentStateMachine
-        KeeperMachineArn: !Ref KeeperStateMachine
+        MaxConcurrency: !Ref MaxConcurrency
       RoleArn: !GetAtt TeardownMachineRole.Arn
 
   TeardownMachineRole:
@@ -624,16 +631,12 @@ Resources:
                 Action: lambda:InvokeFunction
                 Resource:
                   - !GetAtt PlannerFunction.Arn
-                  - !GetAtt LockKeeperFunction.Arn
                   - !GetAtt FinalizerFunction.Arn
-                  # For the checks of a dry run. The role can start a segment, which calls the worker, too.
                   - !GetAtt WorkerFunction.Arn
-              - Sid: StartSegmentAndKeeper
+              - Sid: StartSegment
                 Effect: Allow
                 Action: states:StartExecution
-                Resource:
-                  - !Ref SegmentStateMachine
-                  - !Ref KeeperStateMachine
+                Resource: !Ref SegmentStateMachine
               - Sid: FollowSegment
                 Effect: Allow
                 Action: [states:DescribeExecution, states:StopExecution]
@@ -1139,7 +1142,7 @@ Outputs:
     Description: The role that the workflow of Repository assumes. It exists only with that parameter
     Value: !GetAtt GitHubRole.Arn
   SegmentStateMachineArn:
-    Description: The state machine that deletes the resources of a stack, wave after wave. Only a teardown starts it
+    Description: The state machine that continues a long teardown, or one that has waited for its lock. Only a teardown starts it
     Value: !Ref SegmentStateMachine
   KeeperStateMachineArn:
     Description: The state machine that renews the lock of a teardown, and releases it if the teardown fails or is stopped

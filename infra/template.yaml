@@ -1800,6 +1800,15 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+      - PolicyName: start-keepers
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: StartKeepers
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+              Ref: KeeperStateMachine
       - PolicyName: list-sweeps
         PolicyDocument:
           Version: '2012-10-17'
@@ -2299,7 +2308,7 @@ Resources:
             Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
       FunctionName:
         Fn::Sub: ${AWS::StackName}-lock-keeper
-      Description: Takes, renews and force-unlocks the lock of a stack
+      Description: Renews and force-unlocks the lock of a stack
       Code:
         S3Bucket:
           Ref: ArtifactBucket
@@ -2666,10 +2675,6 @@ Resources:
           Fn::GetAtt:
           - PlannerFunction
           - Arn
-        LockKeeperArn:
-          Fn::GetAtt:
-          - LockKeeperFunction
-          - Arn
         FinalizerArn:
           Fn::GetAtt:
           - FinalizerFunction
@@ -2680,8 +2685,8 @@ Resources:
           - Arn
         SegmentMachineArn:
           Ref: SegmentStateMachine
-        KeeperMachineArn:
-          Ref: KeeperStateMachine
+        MaxConcurrency:
+          Ref: MaxConcurrency
       RoleArn:
         Fn::GetAtt:
         - TeardownMachineRole
@@ -2745,20 +2750,16 @@ Resources:
               - PlannerFunction
               - Arn
             - Fn::GetAtt:
-              - LockKeeperFunction
-              - Arn
-            - Fn::GetAtt:
               - FinalizerFunction
               - Arn
             - Fn::GetAtt:
               - WorkerFunction
               - Arn
-          - Sid: StartSegmentAndKeeper
+          - Sid: StartSegment
             Effect: Allow
             Action: states:StartExecution
             Resource:
-            - Ref: SegmentStateMachine
-            - Ref: KeeperStateMachine
+              Ref: SegmentStateMachine
           - Sid: FollowSegment
             Effect: Allow
             Action:
@@ -10354,7 +10355,7 @@ Outputs:
       - GitHubRole
       - Arn
   SegmentStateMachineArn:
-    Description: The state machine that deletes the resources of a stack, wave after wave. Only a teardown starts it
+    Description: The state machine that continues a long teardown, or one that has waited for its lock. Only a teardown starts it
     Value:
       Ref: SegmentStateMachine
   KeeperStateMachineArn:

@@ -100,8 +100,8 @@ def stopped(rig: Rig, checks: Checks) -> None:
     """The first run is stopped in its first wave, the second in its second, and so on, until one ends before it is stopped."""
 
     def hold_plans_after(waves: int) -> Hold:
-        """AWS stops a segment with its teardown, and the emulator does not. On a busy machine, it would delete much more before its lock is closed."""
-        return rig.emulator.hold(service="lambda", action="Invoke", agent="strict", match=["ebb-planner", '"plan"'], skip=waves + 1)
+        """On a busy machine, the teardown would delete much more before the test stops it. The call that opens it makes the first plan."""
+        return rig.emulator.hold(service="lambda", action="Invoke", agent="strict", match=["ebb-planner", '"plan"'], skip=waves)
 
     plans = {1: hold_plans_after(1)}
 

@@ -79,7 +79,6 @@ def settled(app: App, name: str, *, renews: bool) -> Stopped:
             renewal.release()
         seen.keeper = drain.wait()[0]["parameters"]["execution"]
         closed(seen)
-        # The emulator does not stop the segment with the teardown, so only the closed lock keeps it from deleting the rest.
         seen.delete.release()
         app.wait_for_segments(seen.execution)
         seen.lock_during_the_drain = app.lock(name)

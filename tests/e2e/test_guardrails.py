@@ -89,7 +89,7 @@ def test_a_denied_option_is_refused_and_not_offered(app: App) -> None:
     assert app.emulator.direct_client("s3").list_objects_v2(Bucket=stack.physical("Photos"))["KeyCount"] == 1
 
 
-def test_the_lock_keeper_and_the_worker_check_for_themselves(app: App) -> None:
+def test_the_planner_and_the_worker_check_for_themselves(app: App) -> None:
     denied, other, stack = deployed(app, "ProdDb"), deployed(app, "Other"), deployed(app, "Waiting")
     # The run waits for a lock, which shows its payload to the test.
     now, lock = int(time.time() * 1000), f"cdkd/Waiting/{REGION}/lock.json"
@@ -98,14 +98,13 @@ def test_the_lock_keeper_and_the_worker_check_for_themselves(app: App) -> None:
     entered = until(lambda: [event for event in app.emulator.history(execution) if event["type"] == "WaitStateEntered"])
     run = json.loads(entered[0]["stateEnteredEventDetails"]["input"])["run"]
 
-    def acquire(**changed: str) -> Any:
-        return app.call("lock-keeper", {"action": "acquire", "run": run | changed})
+    def resume(arn: str) -> Any:
+        return app.call("planner", {"action": "resume", "execution": arn, "run": run | {"stack": other.name}})
 
-    assert "DenyStacks" in acquire(stack=denied.name)["cause"]
-    assert "not the one that its execution asked for" in acquire(stack=other.name)["cause"]
+    assert resume(execution)["run"] == run, "a payload cannot name another stack"
     with pytest.raises(RuntimeError, match="ExecutionNotFound"):
-        acquire(stack=other.name, execution=f"{execution}-unknown")
-    assert app.lock(denied.name) is None and app.lock(other.name) is None
+        resume(f"{execution}-unknown")
+    assert app.lock(other.name) is None
 
     # As if the run had got these locks before the guardrails applied.
     for held in (denied, deployed(app, "Labelled", {"ebb:protect": "true"})):
@@ -117,7 +116,7 @@ def test_the_lock_keeper_and_the_worker_check_for_themselves(app: App) -> None:
 
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)
     assert outcome(app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted") and stack.survivors() == []
-    assert "has ended" in acquire()["cause"] and app.lock(stack.name) is None
+    assert "has ended" in resume(execution)["plan"]["cause"] and app.lock(stack.name) is None
     goes(app, other)
 
 

@@ -38,7 +38,7 @@ def refused(app: App, request: Any, expected: str, *texts: str) -> None:
     assert app.written("cdkd/") == objects, "no other object was written"
     assert app.changes(mark) == [], "nothing was deleted"
     entered = [e["stateEnteredEventDetails"]["name"] for e in app.emulator.history(found["executionArn"]) if "stateEnteredEventDetails" in e]
-    assert entered == ["Check the request", "Is the request valid", "Refused"]
+    assert entered == ["Open the run", "Next step", "Segment ended", "Ended with an error"]
 
 
 def valid(**fields: Any) -> dict[str, Any]:

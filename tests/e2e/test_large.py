@@ -18,8 +18,7 @@ def test_a_worker_reads_only_its_resource_of_a_large_state(app: App, small: Call
     found = app.tear_down("Large")
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []
-    [segment] = app.segments(found["output"]["runId"])
-    entered = [e["stateEnteredEventDetails"] for e in app.emulator.history(segment["executionArn"]) if e["type"] == "MapStateEntered"]
+    entered = [e["stateEnteredEventDetails"] for e in app.emulator.history(found["executionArn"]) if e["type"] == "MapStateEntered"]
     waves = [json.loads(details["input"])["plan"]["tasks"] for details in entered]
     # While the state is large, every task has the position of its resource in the object.
     assert {item["span"]["etag"] for item in waves[0]} == {etag}

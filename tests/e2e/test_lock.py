@@ -147,14 +147,15 @@ def test_a_repeated_acquire_recognises_its_lock(app: App, small: Small) -> None:
         waiting.wait()
         entered = [e for e in app.emulator.history(execution) if e["type"] == "WaitStateEntered"]
         run = json.loads(entered[0]["stateEnteredEventDetails"]["input"])["run"]
-        assert app.call("lock-keeper", {"action": "acquire", "run": run})["next"] == "wait"
+        resume = {"action": "resume", "execution": execution}
+        assert "lockWait" in app.call("planner", resume)
         app.emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": stack.name, "region": REGION})
         before = int(time.time() * 1000)
-        assert app.call("lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
+        assert "lockWait" not in app.call("planner", resume)
         held = app.lock(stack.name)
         assert held and (held["owner"], held["timestamp"], held["operation"]) == (run["owner"], run["timestamp"], "destroy")
         assert before <= held["expiresAt"] - 30 * MINUTE <= time.time() * 1000
-        assert app.call("lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
+        assert "lockWait" not in app.call("planner", resume)
         again = app.lock(stack.name)
         assert again and (again["owner"], again["timestamp"]) == (run["owner"], run["timestamp"])
         waiting.release()

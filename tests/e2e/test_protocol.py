@@ -94,7 +94,10 @@ def test_an_execution_of_another_protocol_deletes_nothing_and_its_input_cannot_c
 def test_a_teardown_of_another_protocol_cannot_continue_in_a_new_segment_and_its_lock_is_released(own_app, redefine):
     stack = with_queue(own_app, "BetweenSegments")
     redefine("Teardown", r'"teardownProtocol": ?\d+,', "")
-    found = own_app.tear_down(stack.name)
+    # After a lost answer to its first call, a teardown continues in a segment.
+    own_app.emulator.add_faults({"service": "lambda", "action": "Invoke", "match": ['"open"', "BetweenSegments"], "times": 1, "after": True,
+                                 "status": 500, "code": "ServiceException"})
+    found = own_app.emulator.wait(own_app.start({"stack": stack.name, "confirm": stack.name}, "BetweenSegments"))
     assert found["status"] == "FAILED" and "OtherProtocol" in json.dumps(found["cause"]["crash"])
     until(lambda: own_app.lock(stack.name) is None)
     assert stack.survivors() == ["Jobs"]

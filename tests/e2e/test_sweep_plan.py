@@ -85,7 +85,7 @@ def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_
     assert [name for name in names if not re.search(rf"^  ebb destroy {name}\b", ended.err, re.M)] == []
 
 
-def test_a_dry_run_needs_a_segment_only_if_its_first_wave_does_not_end_it(app):
+def test_a_dry_run_repeats_failed_checks_without_a_segment(app):
     stack = with_table(app, "Again-Guarded", protected=True)
     request = {"stack": stack.name, "region": REGION, "dryRun": True}
     plain = app.run(request)["output"]
@@ -93,7 +93,7 @@ def test_a_dry_run_needs_a_segment_only_if_its_first_wave_does_not_end_it(app):
     longer = app.run(request)["output"]
     app.emulator.add_faults({"service": "lambda", "action": "Invoke", "match": "checkAll", "status": 400, "code": "InvalidRequestContentException"})
     failed = app.run(request)["output"]
-    assert [len(app.segments(one["runId"])) for one in (plain, longer, failed)] == [0, 1, 1]
+    assert [len(app.segments(one["runId"])) for one in (plain, longer, failed)] == [0, 0, 0]
     assert [[guard["id"] for guard in one["plan"]["guarded"]] for one in (plain, longer, failed)] == [["Again-Guarded/Orders"]] * 3
 
 

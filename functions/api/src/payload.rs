@@ -4,24 +4,19 @@ use std::collections::BTreeMap;
 
 pub use ebb_engine::record::PlanNext;
 use ebb_engine::sweep::payload as sweep;
-use ebb_engine::{RunOutput, Task, TaskResult};
+use ebb_engine::{Task, TaskResult};
 use ebb_model::request::ForceUnlockRequest;
-use ebb_model::{FailState, Millis, Run, RunError, RunResult};
+use ebb_model::{FailState, Millis, Run, RunResult};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-
-/// The number of the last plan. It makes sure that Ebb uses every plan and every result only once.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PlanCursor {
-    pub step: u64,
-}
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(tag = "action", rename_all = "camelCase")]
 pub enum PlannerRequest {
-    Check {
-        execution: String,
-    },
+    /// Check the request of a teardown, start its keeper, take its locks, and plan its first wave.
+    Open(OpenRequest),
+    /// Try again to take the locks of a teardown that has waited for them.
+    Resume(OpenRequest),
     Plan(Box<PlanRequest>),
     /// Check whether this execution may sweep, and find its locations.
     Sweep {
@@ -62,97 +57,61 @@ pub struct PlanRequest {
     pub results: Vec<TaskResult>,
 }
 
+impl PlanRequest {
+    /// Asks for the first plan of the run.
+    pub fn first(run: Run) -> Self {
+        PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() }
+    }
+}
+
+/// It names only the execution. The planner reads the request from Step Functions, so no payload can forge one.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+pub struct OpenRequest {
+    pub execution: String,
+    /// `$$.State.RetryCount`: above 0, an earlier try may have got anywhere.
+    #[serde(default)]
+    pub retry: u32,
+    /// `$$.Execution.RedriveCount`. Unlike the answer of DescribeExecution, it is never out of date.
+    #[serde(default)]
+    pub redrives: u32,
+}
+
+/// The data with which a teardown enters its loop of waves.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct CheckAnswer {
-    pub next: CheckNext,
-    pub run: Option<Run>,
-    pub segment: u32,
-    pub plan: PlanCursor,
-    /// An item for each worker to warm up.
-    pub workers: Vec<usize>,
-    /// The output of a dry run that was refused, or of a request for a stack that is gone.
-    pub output: Option<Value>,
-    /// The first wave of a dry run, if the check has planned it. A segment that asks with `plan` gets the same one.
-    #[serde(rename = "firstWave")]
-    pub first_wave: Option<Box<PlanAnswer>>,
-    #[serde(flatten)]
-    pub fail: FailState,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum CheckNext {
-    Lock,
-    /// Plan without a lock and change nothing.
-    DryRun,
-    Refuse,
-    /// Succeed with the output: why a teardown would be refused, or that the stack is gone.
-    Answer,
+pub struct OpenAnswer {
+    /// `None` if the execution ends without a run.
+    pub run: Option<Run>,
+    /// The segment that has made `plan`. The teardown's own execution is the first one. It is 0 if nothing is planned yet.
+    pub segment: u32,
+    pub plan: PlanAnswer,
+    /// It is empty, and only there because the state machine reads it.
+    pub results: Vec<TaskResult>,
+    /// After so many seconds, the teardown tries again to take its locks.
+    pub lock_wait: Option<u64>,
 }
 
-impl CheckAnswer {
-    /// Returns the answer that lets the run go on: to its lock, or to its plan if it is a dry run. It warms up so many `workers`.
-    pub fn go(run: Run, workers: usize) -> Self {
-        let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
-        let (workers, fail) = ((0..workers).collect(), FailState::default());
-        CheckAnswer {
-            next,
-            run: Some(run),
-            workers,
-            segment: 1,
-            plan: PlanCursor::default(),
-            output: None,
-            first_wave: None,
-            fail,
-        }
+impl OpenAnswer {
+    /// Lets the run continue with its first plan.
+    pub fn planned(run: Run, plan: PlanAnswer) -> Self {
+        OpenAnswer { run: Some(run), segment: 1, plan, results: Vec::new(), lock_wait: None }
     }
 
-    /// End the execution with success, without a lock.
-    pub fn succeed(output: &RunOutput) -> Self {
-        CheckAnswer::succeed_with(serde_json::json!(output))
+    /// Leaves the first plan to a segment.
+    pub fn unplanned(run: Run) -> Self {
+        OpenAnswer { segment: 0, ..OpenAnswer::planned(run, PlanAnswer::blank(PlanNext::Again, 0)) }
     }
 
-    /// Returns the answer that ends the execution with success and this JSON output, without a lock.
-    pub fn succeed_with(output: Value) -> Self {
-        let (output, fail) = (Some(output), FailState::default());
-        CheckAnswer {
-            next: CheckNext::Answer,
-            run: None,
-            workers: Vec::new(),
-            segment: 1,
-            plan: PlanCursor::default(),
-            output,
-            first_wave: None,
-            fail,
-        }
+    /// Lets the run wait for its locks.
+    pub fn waiting(run: Run, seconds: u64) -> Self {
+        OpenAnswer { lock_wait: Some(seconds), ..OpenAnswer::unplanned(run) }
     }
 
-    /// The answer for a dry run whose first plan is made. Whatever is neither a small wave nor a plain end is left to a segment.
-    pub fn planned(self, plan: PlanAnswer) -> Self {
-        match plan.next {
-            PlanNext::Wave if plan.tasks.len() <= MAX_CHECKS => CheckAnswer { first_wave: Some(Box::new(plan)), ..self },
-            PlanNext::Finish if plan.fail.error.is_none() => CheckAnswer { next: CheckNext::Answer, output: plan.output, ..self },
-            _ => self,
-        }
-    }
-
-    /// End the execution: a teardown fails with this output as its Cause, and a dry run has it as its answer.
-    pub fn refuse(refusal: &RunOutput, dry_run: bool) -> Self {
-        let cause = serde_json::json!(refusal);
-        let fail = FailState { error: Some(refusal.result.name().into()), cause: Some(cause.to_string()) };
-        let output = refusal.result.succeeds_in(dry_run).then_some(cause);
-        let next = if output.is_some() { CheckNext::Answer } else { CheckNext::Refuse };
-        CheckAnswer {
-            next,
-            run: None,
-            workers: Vec::new(),
-            segment: 1,
-            plan: PlanCursor::default(),
-            output,
-            first_wave: None,
-            fail,
-        }
+    /// Ends the execution without a run: with the error in `fail` if there is one, and otherwise with `output`.
+    pub fn ended(output: Option<Value>, fail: FailState) -> Self {
+        let plan = PlanAnswer { output, fail, ..PlanAnswer::blank(PlanNext::Finish, 0) };
+        OpenAnswer { run: None, segment: 0, plan, results: Vec::new(), lock_wait: None }
     }
 }
 
@@ -181,6 +140,23 @@ pub struct PlanAnswer {
     pub fail: FailState,
 }
 
+impl PlanAnswer {
+    /// Returns an answer that has only `next` and `step`.
+    pub fn blank(next: PlanNext, step: u64) -> Self {
+        PlanAnswer {
+            next,
+            step,
+            wave: None,
+            tasks: Vec::new(),
+            in_one_call: false,
+            seconds: None,
+            errors_since: None,
+            output: None,
+            fail: FailState::default(),
+        }
+    }
+}
+
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(tag = "action", rename_all = "camelCase")]
 pub enum WorkerRequest {
@@ -190,9 +166,6 @@ pub enum WorkerRequest {
     /// Do nothing. Lambda starts a container for this request, and a task can then use it.
     WarmUp,
 }
-
-/// The most tasks that one call of the worker checks. A larger wave is faster with a call for each.
-const MAX_CHECKS: usize = 40;
 
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub struct CheckAllRequest {
@@ -211,14 +184,7 @@ pub struct DeleteRequest {
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(tag = "action", rename_all = "kebab-case")]
-#[allow(clippy::large_enum_variant, reason = "a call has one request")]
 pub enum KeeperRequest {
-    /// Take the locks of the stack and of all its nested stacks, or none.
-    Acquire {
-        run: Run,
-        #[serde(default)]
-        execution: ExecutionContext,
-    },
     Renew {
         execution: String,
         /// The run, if the teardown itself has started the keeper.
@@ -235,33 +201,6 @@ pub enum KeeperRequest {
     Retain(crate::saving::RetainRequest),
     /// End such a choice.
     UndoRetain(crate::saving::UndoRequest),
-}
-
-/// `$$.Execution` of a state machine. Unlike the answer of DescribeExecution, it is never out of date.
-#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", default)]
-pub struct ExecutionContext {
-    pub redrive_count: u32,
-}
-
-/// What a teardown does after an attempt to take the locks.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "next", rename_all = "camelCase")]
-pub enum AcquireAnswer {
-    /// The run holds every lock.
-    Segment,
-    /// Another holder has a lock, and the request allows to wait for it.
-    Wait {
-        seconds: u64,
-    },
-    Refuse(FailState),
-}
-
-impl AcquireAnswer {
-    /// Returns the answer that fails the execution with this error, without the choices that the installation forbids.
-    pub fn refuse(run_error: &RunError, run: &Run) -> Self {
-        AcquireAnswer::Refuse(run.fail(run_error))
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

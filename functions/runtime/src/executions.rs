@@ -1,4 +1,4 @@
-//! Calls DescribeExecution of Step Functions. Only Check, Renew and Announce use it, because its quota is low.
+//! Reads executions of Step Functions, and starts the keeper of a teardown.
 
 use async_trait::async_trait;
 use aws_sdk_sfn::Client;
@@ -6,8 +6,11 @@ use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use aws_types::SdkConfig;
-use ebb_model::{Arn, End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
+use ebb_model::{End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
 use ebb_store::bucket::s3::code_and_message;
+use serde_json::Value;
+
+use crate::runs::parse_arn;
 
 /// Each of them then takes a call of DescribeExecution.
 const MAX_RUNNING: i32 = 50;
@@ -52,15 +55,25 @@ impl Executions for SfnExecutions {
     }
 
     async fn running_in_same_machine(&self, execution_arn: &str) -> Result<Vec<String>, RunError> {
-        let Some((arn, execution)) = Arn::parse(execution_arn).zip(ExecutionArn::parse(execution_arn)) else {
-            return Err(RunResult::Error.because("the ARN of the execution is not valid"));
-        };
-        let machine = format!("arn:{}:states:{}:{}:stateMachine:{}", arn.partition, arn.region, arn.account, execution.machine);
+        let machine = machine_of(execution_arn)?;
         let call = self.client.list_executions().state_machine_arn(machine).status_filter(ExecutionStatus::Running);
         let answer = call.max_results(MAX_RUNNING).send().await;
         let answer = answer.map_err(|error| RunResult::Error.because(format!("ListExecutions: {}", code_and_message(&error))))?;
         Ok(answer.executions().iter().map(|one| one.execution_arn().to_owned()).collect())
     }
+
+    async fn start_keeper(&self, teardown_arn: &str, input: &Value) -> Result<(), RunError> {
+        let teardown = parse_arn(teardown_arn)?;
+        let call = self.client.start_execution().state_machine_arn(machine_of(&teardown.keeper())?);
+        let answer = call.name(teardown.name).input(input.to_string()).send().await;
+        answer.map(drop).map_err(|error| RunResult::Error.because(format!("StartExecution: {}", code_and_message(&error))))
+    }
+}
+
+/// Returns the ARN of the state machine that an execution belongs to.
+fn machine_of(execution_arn: &str) -> Result<String, RunError> {
+    let ExecutionArn { partition, region, account, machine, .. } = parse_arn(execution_arn)?;
+    Ok(format!("arn:{partition}:states:{region}:{account}:stateMachine:{machine}"))
 }
 
 /// Converts a time to the nearest millisecond, or returns `None` if it is out of range. The service sends seconds as a

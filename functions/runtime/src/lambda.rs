@@ -123,10 +123,10 @@ mod tests {
     #[test]
     fn the_error_for_an_invalid_payload_names_the_field_and_shows_no_value() {
         assert_eq!(problem(json!({})), "the payload cannot be read: missing field `action`");
-        assert_eq!(problem(json!({"action": "check"})), "the payload cannot be read: missing field `execution`");
+        assert_eq!(problem(json!({"action": "open"})), "the payload cannot be read: missing field `execution`");
         let wrong = problem(json!({"action": "hunter2"}));
-        assert!(wrong.contains("unknown value, expected one of `check`, `plan`, ") && !wrong.contains("hunter2"), "{wrong}");
-        for payload in [json!({"action": "check", "execution": 4711}), json!("hunter2"), json!([4711])] {
+        assert!(wrong.contains("unknown value, expected one of `open`, `resume`, ") && !wrong.contains("hunter2"), "{wrong}");
+        for payload in [json!({"action": "open", "execution": 4711}), json!("hunter2"), json!([4711])] {
             let message = problem(payload);
             assert!(!message.contains("4711") && !message.contains("hunter2"), "{message}");
             assert!(message.contains("expected"), "{message}");

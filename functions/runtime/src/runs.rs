@@ -157,7 +157,7 @@ const KEEPER_DELAY: Millis = 5 * 60_000;
 /// How often Ebb looks for a keeper before it believes that there is none.
 const TRIES: u32 = 3;
 
-/// Finds the run of a teardown as its check made it. The teardown gives it to a keeper of the same name before it takes a lock, so
+/// Finds the run of a teardown as its check made it. The planner gives it to a keeper of the same name before it takes a lock, so
 /// the run stays the same however the stack, the installation or the account changes later. `given` is the run in the keeper's own input;
 /// a keeper that an event started has none.
 pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Box<Run>>) -> Result<Resolution, Failure> {
@@ -173,7 +173,7 @@ pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Bo
 
 /// Returns the run in the input of a keeper, or `None` if it has none or Step Functions does not know the keeper after three
 /// tries.
-async fn run_of_keeper(services: &Services, keeper_arn: &str) -> Result<Option<Box<Run>>, Failure> {
+pub async fn run_of_keeper(services: &Services, keeper_arn: &str) -> Result<Option<Box<Run>>, Failure> {
     for _ in 0..TRIES {
         if let Some(keeper) = services.executions.describe(keeper_arn).await? {
             return Ok(run_in(&keeper));

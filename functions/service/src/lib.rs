@@ -1,10 +1,11 @@
 //! Carries out each operation: it reads the state bucket, lets `ebb_engine` decide, and writes the result.
 //!
-//! To follow a teardown, read `check`, `lock`, `survey`, `first_record`, `waves` and `finish`.
+//! To follow a teardown, read `open`, `check`, `lock`, `survey`, `first_record`, `waves` and `finish`.
 //!
 //! | folder | what it has |
 //! | --- | --- |
 //! | `handlers` | the entry of each Lambda function |
+//! | `open` | the first call of a teardown, from its check to its first plan |
 //! | `check` | whether a request may start |
 //! | `lock` | taking, renewing, closing and removing locks |
 //! | `survey`, `guardrails` | what a run would delete, and whether it may |
@@ -37,6 +38,7 @@ mod mail;
 mod marks;
 mod neighbours;
 mod objection;
+mod open;
 pub mod overview;
 pub mod previews;
 pub mod progress;

@@ -4,13 +4,15 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ebb_api::payload::{CheckAnswer, PlanAnswer, PlanRequest, PlannerRequest};
+use ebb_api::payload::{PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_engine::lock::{Identity, LockBody};
 use ebb_engine::{Guardrails, RunRecord, TaskOutcome, TaskResult, migrate};
 use ebb_model::{Bucket, BucketError, BucketErrorKind, Execution, Millis, Object, Run, RunError, StackKey, run_id};
+use ebb_runtime::runs::{parse_arn, started};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
+use crate::check::{CheckAnswer, check};
 use crate::handlers::planner::{PlannerDeps, handle};
 
 pub(crate) const T: Millis = 1_765_000_000_000;
@@ -82,7 +84,7 @@ impl FaultRules for CallLog {
 pub(crate) struct Fixture {
     pub(crate) deps: PlannerDeps,
     pub(crate) bucket: Arc<FaultyBucket<CallLog>>,
-    account: Arc<SingleAccount>,
+    pub(crate) account: Arc<SingleAccount>,
     vars: Vec<(&'static str, &'static str)>,
 }
 
@@ -126,8 +128,13 @@ impl Fixture {
     }
 
     pub(crate) async fn check_again(&self) -> CheckAnswer {
-        let answer = handle(PlannerRequest::Check { execution: ARN.into() }, &self.deps).await.unwrap();
-        serde_json::from_value(answer).unwrap()
+        self.check_as(ARN).await
+    }
+
+    /// Checks the execution as if it had this ARN.
+    pub(crate) async fn check_as(&self, arn: &str) -> CheckAnswer {
+        let execution = started(&self.deps.services, arn).await.unwrap();
+        Box::pin(check(&parse_arn(arn).unwrap(), arn, execution, &self.deps)).await
     }
 
     pub(crate) fn put(&self, key: &str, body: &str) -> String {
@@ -210,11 +217,7 @@ pub(crate) struct Segment<'a> {
 
 impl<'a> Segment<'a> {
     pub(crate) fn new(fixture: &'a Fixture, run: Run) -> Self {
-        Segment {
-            fixture,
-            request: PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() },
-            answer: None,
-        }
+        Segment { fixture, request: PlanRequest::first(run), answer: None }
     }
 
     /// Gets the next plan for the current request.

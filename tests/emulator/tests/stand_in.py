@@ -1,7 +1,7 @@
 """Fake functions for the app: one program that uses the Lambda runtime API and gives the answers that a test sets.
 
 With them, the tests of the template and the state machines need no build. The program reads its answer to each `action` from the SSM
-parameter `/stand-in`, which a test can change at any time: `{"check": {...}, "plan": [{...}, {...}], ...}`. If there is a list of answers,
+parameter `/stand-in`, which a test can change at any time: `{"open": {...}, "plan": [{...}, {...}], ...}`. If there is a list of answers,
 it gives them one after the other, and then repeats the last one.
 """
 

@@ -14,10 +14,9 @@ from stand_in import set_answers, write_functions
 
 TEMPLATE = Path(__file__).resolve().parents[3] / "infra" / "template.yaml"
 RUN = {"runId": "r1", "stack": "Shop", "region": "us-east-1", "account": "000000000000", "dryRun": False}
+OPENED = {"run": RUN, "segment": 0, "plan": {"next": "again", "step": 0, "errorsSince": None}, "results": []}
 SCRIPT: dict[str, Any] = {
-    "check": {"next": "lock", "run": RUN, "segment": 1, "plan": {"step": 0}, "workers": [0]},
-    "warmUp": {},
-    "acquire": {"next": "segment"},
+    "open": OPENED,
     "plan": [
         {"next": "wave", "step": 1, "errorsSince": None, "tasks": [{"id": "A", "step": 1}, {"id": "B", "step": 1}]},
         {"next": "finish", "step": 2, "errorsSince": None, "output": {"result": "Deleted"}},
@@ -43,9 +42,6 @@ def test_a_teardown_runs_with_the_apps_state_machines(app: tuple[Emulator, dict[
     assert (found["status"], found["output"]) == ("SUCCEEDED", {"result": "Deleted"}), found
     [segment] = emulator.executions(outputs["SegmentStateMachineArn"])
     assert segment["name"] == "r1-1"
-    [keeper] = emulator.executions(outputs["KeeperStateMachineArn"])
-    assert keeper["name"] == "first"
-    assert emulator.wait(keeper["executionArn"])["status"] == "SUCCEEDED"
 
 
 def test_a_condition_joins_a_list(app: tuple[Emulator, dict[str, str]]) -> None:
@@ -59,14 +55,14 @@ def test_a_condition_joins_a_list(app: tuple[Emulator, dict[str, str]]) -> None:
 
 def test_a_refused_request_is_the_error_of_the_execution(app: tuple[Emulator, dict[str, str]]) -> None:
     emulator, outputs = app
-    set_answers(emulator, {**SCRIPT, "check": {"next": "refuse", "error": "StackNotFound", "cause": '{"message": "no such stack"}'}})
+    set_answers(emulator, {**SCRIPT, "open": {"plan": {"next": "finish", "error": "StackNotFound", "cause": '{"message": "no such stack"}'}}})
     found = emulator.wait(emulator.start(outputs["TeardownStateMachineArn"], {"stack": "Orders"}, "second"))
     assert (found["status"], found["error"], found["cause"]) == ("FAILED", "StackNotFound", {"message": "no such stack"})
 
 
 def test_the_rule_starts_a_keeper_for_a_stopped_teardown(app: tuple[Emulator, dict[str, str]]) -> None:
     emulator, outputs = app
-    set_answers(emulator, {**SCRIPT, "acquire": {"next": "wait", "seconds": 3000}, "renew": {"next": "held"}})
+    set_answers(emulator, {**SCRIPT, "open": OPENED | {"lockWait": 3000}, "renew": {"next": "held"}})
     waiting = emulator.hold_wait("Wait for the lock", ":third")
     execution = emulator.start(outputs["TeardownStateMachineArn"], {"stack": "Orders"}, "third")
     waiting.wait()

@@ -78,8 +78,8 @@ impl Latencies {
             task: requests.task_ms - TIMES.s3_write.ms,
             result: TIMES.s3_write.ms,
             cold_start: TIMES.cold_start.ms,
-            // The last plan ends the run, which takes longer than a wave. Then the segment and the teardown end.
-            end: 2 * TIMES.execution_end.ms + requests.finish_ms.saturating_sub(requests.wave_ms),
+            // The last plan ends the run, which takes longer than a wave. Then the teardown ends.
+            end: TIMES.execution_end.ms + requests.finish_ms.saturating_sub(requests.wave_ms),
         }
     }
 }

@@ -69,11 +69,7 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
     let setup = Setup::with_state(sample())?;
     let (bucket, run, services, keeper) = (&setup.bucket, &setup.run, &setup.services, setup.keeper());
 
-    ebb_service::handlers::lock_keeper::handle(
-        KeeperRequest::Acquire { run: run.clone(), execution: Default::default() },
-        &keeper,
-    )
-    .await?;
+    setup.take_lock().await?;
     lock.acquire = bucket.rules.taken().len();
     ebb_service::handlers::lock_keeper::handle(
         KeeperRequest::Renew { execution: ARN.into(), run: Some(Box::new(run.clone())) },
@@ -166,6 +162,11 @@ impl Setup {
         };
         let guardrails = Guardrails::from_vars(vars).map_err(|error| failure(&error.to_string()))?;
         Ok(Setup { bucket, run, services, guardrails })
+    }
+
+    pub(super) async fn take_lock(&self) -> Result<(), Failure> {
+        ebb_store::lock::acquire_all(&*self.bucket, &*self.services.clock, &self.run).await?;
+        Ok(())
     }
 
     pub(super) fn keeper(&self) -> ebb_service::handlers::lock_keeper::KeeperDeps {

@@ -11,8 +11,8 @@ use super::latency::{Latencies, TIMES};
 /// Memory of worker and planner in gigabytes, as in the template.
 const WORKER_MEMORY: f64 = 0.25;
 const PLANNER_MEMORY: f64 = 1.0;
-/// State transitions of the teardown, without its segment.
-const TEARDOWN: u64 = 8;
+/// State transitions of the teardown after its waves. The call that opens the run counts as its first plan.
+const TEARDOWN: u64 = 2;
 /// State transitions at the keeper's end and for each renewal, and the milliseconds between two renewals.
 const KEEPER_END: u64 = 6;
 const KEEPER_TICK: u64 = 3;

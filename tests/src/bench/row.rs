@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_api::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
+use ebb_api::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_engine::{TaskOutcome, TaskResult};
 use ebb_model::provider::standing::Standing;
 use ebb_model::{Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError};
@@ -22,11 +22,7 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let state = json!({"version": 11, "stackName": "OrdersApi", "region": "us-west-2", "resources": rows}).to_string();
     let size = state.len() as u64;
     let setup = Setup::with_state(state)?;
-    ebb_service::handlers::lock_keeper::handle(
-        KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() },
-        &setup.keeper(),
-    )
-    .await?;
+    setup.take_lock().await?;
     let plan = async |step, results| {
         let request = PlanRequest { run: setup.run.clone(), segment: 1, step, errors_since: None, results };
         read::<PlanAnswer>(

@@ -5,13 +5,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_api::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
+use ebb_api::payload::{OpenAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
 use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
 use ebb_model::aws::Services;
-use ebb_model::{Execution, Millis, Run, RunResult};
+use ebb_model::{Execution, Millis, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
+use ebb_service::handlers::planner::PlannerDeps;
 use ebb_testing::{FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -51,7 +52,7 @@ async fn all() -> Result<Scale, Failure> {
     let cold = App::new(&["cdkd"])?;
     cold.sweep().await?;
     let warm = App::new(&["cdkd"])?;
-    warm.check(&request(STACKS - 1, true)).await?;
+    warm.open(&request(STACKS - 1, true), &warm.planner()).await?;
     warm.reads();
     warm.sweep().await?;
     Ok(Scale {
@@ -65,7 +66,7 @@ async fn all() -> Result<Scale, Failure> {
 async fn one_teardown(prefixes: &[&str]) -> Result<usize, Failure> {
     let app = App::new(prefixes)?;
     // The check of a request writes the indexes.
-    app.check(&request(0, true)).await?;
+    app.open(&request(0, true), &app.planner()).await?;
     app.reads();
     app.tear_down(&request(prefixes.len(), false)).await?;
     Ok(app.reads())
@@ -134,45 +135,32 @@ impl App {
         self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
     }
 
-    pub(super) fn planner(&self) -> ebb_service::handlers::planner::PlannerDeps {
-        ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone())
+    pub(super) fn planner(&self) -> PlannerDeps {
+        PlannerDeps::new(self.services.clone(), self.guardrails.clone())
     }
 
-    async fn check(&self, request: &Value) -> Result<Run, Failure> {
+    async fn open(&self, request: &Value, planner: &PlannerDeps) -> Result<OpenAnswer, Failure> {
         self.executes(request);
+        self.account.keeps(None);
         let arn =
             format!("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:{}", request["stack"].as_str().unwrap_or(""));
-        let answer: CheckAnswer = ask(&self.planner(), json!({"action": "check", "execution": arn})).await?;
-        answer.run.ok_or_else(|| failure(&format!("refused: {:?}", answer.fail.cause)))
+        ask(planner, json!({"action": "open", "execution": arn})).await
     }
 
     pub(super) async fn tear_down(&self, request: &Value) -> Result<(), Failure> {
-        let run = self.check(request).await?;
-        let keeper = ebb_service::handlers::lock_keeper::KeeperDeps {
-            services: self.services.clone(),
-            guardrails: self.guardrails.clone(),
-            home_region: None,
-        };
-        if !run.dry_run {
-            ebb_service::handlers::lock_keeper::handle(
-                KeeperRequest::Acquire { run: run.clone(), execution: Default::default() },
-                &keeper,
-            )
-            .await?;
-        }
-        let (planner, mut step, mut results) = (self.planner(), 0, Vec::new());
+        let planner = self.planner();
+        let OpenAnswer { run, plan: mut answer, .. } = self.open(request, &planner).await?;
+        let run = run.ok_or_else(|| failure(&format!("refused: {:?}", answer.fail.cause)))?;
         loop {
-            let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };
-            let answer: PlanAnswer =
-                read(ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request)), &planner).await?)?;
-            step = answer.step;
-            results = answer.tasks.iter().map(done).collect();
             match answer.next {
                 PlanNext::Finish if answer.fail.error.is_none() => return Ok(()),
                 PlanNext::Wave | PlanNext::Wait => {}
                 _ => return Err(failure(&format!("the teardown ended: {answer:?}"))),
             }
             self.services.clock.sleep(Duration::from_secs(2)).await;
+            let results = answer.tasks.iter().map(done).collect();
+            let request = PlanRequest { step: answer.step, results, ..PlanRequest::first(run.clone()) };
+            answer = read(ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request)), &planner).await?)?;
         }
     }
 
@@ -212,10 +200,7 @@ impl App {
     }
 }
 
-pub(super) async fn ask<T: DeserializeOwned>(
-    planner: &ebb_service::handlers::planner::PlannerDeps,
-    request: Value,
-) -> Result<T, Failure> {
+pub(super) async fn ask<T: DeserializeOwned>(planner: &PlannerDeps, request: Value) -> Result<T, Failure> {
     read(ebb_service::handlers::planner::handle(read(request)?, planner).await?)
 }
 

@@ -218,7 +218,6 @@ pub fn read(definition: &str) -> Result<Machine, String> {
         ("${WorkerArn}", "worker"),
         ("${LockKeeperArn}", "lock-keeper"),
         ("${FinalizerArn}", "finalizer"),
-        ("${KeeperMachineArn}", "keeper"),
         ("${SegmentMachineArn}", "segment"),
         ("${TeardownMachineArn}", "teardown"),
         ("${NotifyMachineArn}", "notify"),

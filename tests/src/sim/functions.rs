@@ -15,13 +15,14 @@ use ebb_model::{
 };
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
+use ebb_runtime::runs::parse_arn;
 use ebb_testing::VirtualClock;
 use ebb_worker::ProviderFactory;
 use serde_json::Value;
 use tokio::sync::oneshot;
 
 use super::bucket::SimBucket;
-use super::executions::{ACCOUNT, ExecutionStatus};
+use super::executions::{ACCOUNT, ExecutionStatus, Kind};
 use super::invariants::Invariant;
 use super::log::{brief, weigh};
 use super::machine::Fault;
@@ -100,6 +101,25 @@ impl Executions for SimServices {
             sim.fault("DescribeExecution is stale");
         }
         Ok(Some(answer))
+    }
+
+    async fn start_keeper(&self, teardown_arn: &str, input: &Value) -> Result<(), RunError> {
+        let (sim, teardown) = (self.sim()?, parse_arn(teardown_arn)?);
+        let rng = &sim.rng.machines;
+        let fails = rng.chance(sim.fault_rate(sim.scenario.rates.describe_error));
+        let throttled = || RunResult::Error.because("ThrottlingException");
+        sim.sleep(rng.millis(10, 120)).await;
+        if fails && rng.chance(500) {
+            sim.fault("StartExecution fails");
+            return Err(throttled());
+        }
+        let started = sim.executions.start(&sim, teardown.region, Kind::Keeper, teardown.name, input.clone(), None);
+        started.map_err(|_| RunResult::Error.because("ExecutionAlreadyExists"))?;
+        if fails {
+            sim.fault("the answer of StartExecution is lost");
+            return Err(throttled());
+        }
+        Ok(())
     }
 }
 
@@ -339,10 +359,10 @@ async fn deliver(sim: Arc<Sim>, function: usize, payload: Value, killed: Option<
         Some(RunName { owner: run.get("owner")?.as_str()?.to_owned(), timestamp: run.get("timestamp")?.as_u64()? })
     });
     sim.count(match payload["action"].as_str() {
-        Some("check") => "checks",
+        Some("open") => "openings",
         Some("plan") => "plans",
         Some("delete") => "worker calls",
-        Some("acquire") => "acquires",
+        Some("resume") => "resumptions",
         Some("renew") => "renewals",
         Some("close") => "closes",
         Some("finish") => "finishes",

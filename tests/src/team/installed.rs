@@ -31,7 +31,7 @@ impl InstalledEbb {
     }
 
     pub async fn describe(&self, arn: &str) -> Option<Execution> {
-        self.app.describe(arn).await.unwrap()
+        self.app.services().executions.describe(arn).await.unwrap()
     }
 
     /// The executions of a machine, the newest first.

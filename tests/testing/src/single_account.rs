@@ -4,8 +4,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
 use ebb_model::aws::Services;
-use ebb_model::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
-use serde_json::json;
+use ebb_model::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, RunResult, StateBucket, Target};
+use serde_json::{Value, json};
 
 /// The id of the account.
 pub const ACCOUNT: &str = "123456789012";
@@ -39,6 +39,11 @@ impl SingleAccount {
         *held(&self.keeps) = run;
     }
 
+    /// Returns the run of the latest keeper.
+    pub fn kept(&self) -> Option<Run> {
+        held(&self.keeps).clone()
+    }
+
     /// Sets the error for every access to the account and its bucket. `None`: the access works.
     pub fn refuses(&self, run_error: Option<RunError>) {
         *held(&self.run_error) = run_error;
@@ -62,6 +67,17 @@ impl Executions for SingleAccount {
         }
         let input = held(&self.keeps).as_ref().map(|run| json!({"execution": run.execution, "run": run}).to_string());
         Ok(execution.zip(input).map(|(execution, input)| Execution { input, ..execution }))
+    }
+
+    /// Step Functions refuses a name that another input has taken:
+    /// <https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html>.
+    async fn start_keeper(&self, teardown_arn: &str, input: &Value) -> Result<(), RunError> {
+        let (mut keeps, run) = (held(&self.keeps), serde_json::from_value::<Run>(input["run"].clone()).ok());
+        if keeps.as_ref().is_some_and(|kept| kept.execution == teardown_arn) && *keeps != run {
+            return Err(RunResult::Error.because("StartExecution: ExecutionAlreadyExists"));
+        }
+        *keeps = run;
+        Ok(())
     }
 }
 

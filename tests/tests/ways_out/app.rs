@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use ebb_api::payload::{
-    CheckAnswer, DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest,
+    DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, OpenAnswer, OpenRequest, PlanAnswer, PlanNext, PlanRequest,
+    PlannerRequest,
 };
 use ebb_engine::{Guardrails, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
 use ebb_model::aws::Services;
@@ -119,17 +120,13 @@ impl App {
         let execution = format!("arn:aws:states:{REGION}:{}:execution:ebb-teardown:run-{number}", ebb_testing::ACCOUNT);
         let (input, started_at) = (input.to_string(), self.services.clock.now());
         self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
-        let checked: CheckAnswer = self.planner(PlannerRequest::Check { execution: execution.clone() }).await;
-        let Some(run) = checked.run else {
-            return checked
-                .fail
-                .cause
-                .map_or_else(|| parsed(checked.output.unwrap()), |cause| serde_json::from_str(&cause).unwrap());
+        let open = OpenRequest { execution: execution.clone(), ..OpenRequest::default() };
+        let OpenAnswer { run, mut plan, .. } = self.planner(PlannerRequest::Open(open)).await;
+        let Some(run) = run else {
+            return plan.fail.cause.map_or_else(|| parsed(plan.output.unwrap()), |cause| serde_json::from_str(&cause).unwrap());
         };
-        self.keeper(&run, KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }).await;
-        let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
+        let mut request = PlanRequest::first(run.clone());
         loop {
-            let plan: PlanAnswer = self.planner(PlannerRequest::Plan(Box::new(request.clone()))).await;
             (request.step, request.results) = (plan.step, Vec::new());
             match plan.next {
                 PlanNext::Wave if plan.tasks.iter().any(stops) => return self.stop(run).await,
@@ -144,6 +141,7 @@ impl App {
                 PlanNext::Stop => panic!("{:?}", plan.fail),
             }
             self.keeper(&run, KeeperRequest::Renew { execution: execution.clone(), run: Some(Box::new(run.clone())) }).await;
+            plan = self.planner(PlannerRequest::Plan(Box::new(request.clone()))).await;
         }
     }
 
@@ -161,7 +159,7 @@ impl App {
                 &ebb_service::handlers::lock_keeper::KeeperDeps { services, guardrails, home_region: None },
             )
             .await;
-            assert_ne!(answer.unwrap()["next"], "refuse");
+            answer.unwrap();
         }
     }
 

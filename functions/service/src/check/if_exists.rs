@@ -2,7 +2,6 @@
 //! pipeline takes success for "nothing costs money any more". But a pipeline may have a step for each region. If Ebb has deleted
 //! the stack in the region that the request names, that region is no slip, and the stacks in the others do not count.
 
-use ebb_api::payload::CheckAnswer;
 use ebb_engine::RunOutput;
 use ebb_model::cause::warning::Warning;
 use ebb_model::cdkd::keys::{REGISTRY_FOLDER, StateKey, parse_state_key};
@@ -15,6 +14,7 @@ use ebb_store::cdkd::stacks::no_state;
 use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{keys_under, regions_of};
 
+use crate::check::CheckAnswer;
 use crate::guardrails::extended_rights;
 use crate::handlers::planner::PlannerDeps;
 use crate::survey::first_deployment::FirstDeployment;

@@ -1,10 +1,11 @@
-//! The first step of a teardown: checks whether the execution may tear down its stack. It saves the data that the request
+//! Checks whether the execution may tear down its stack. It saves the data that the request
 //! retains, and changes nothing else. It tells the sender of an event that its request was accepted. For a dry run, it also makes the first plan.
 //!
 //! For example, the input is `{"stack": "Data"}`. The check finds the state bucket and the stack's region, and surveys the stack.
 //! If `Api` imports an export of `Data`, the answer is a refusal that names `Api`. Otherwise it is the run, which the state
 //! machine passes to every later step.
 
+mod answer;
 mod if_exists;
 mod no_leftovers;
 mod objection;
@@ -13,20 +14,20 @@ mod short_names;
 
 use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::objection::is_objection;
-use ebb_api::payload::CheckAnswer;
 use ebb_api::schedule::{Starts, refuse_confirmations};
 use ebb_engine::{RunOutput, waves};
 use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::cdkd::owner::owner_of;
 use ebb_model::request::saving::only_saves;
 use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
-use ebb_model::{Bucket, Execution, Millis, Refusal, Request, Result, Run, RunError, RunResult};
-use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
-use ebb_runtime::{Failure, answers};
+use ebb_model::{Bucket, Execution, ExecutionArn, Millis, Refusal, Request, Result, Run, RunError, RunResult};
+use ebb_runtime::answers;
+use ebb_runtime::runs::{requested_run, with_region};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::resource_names::with_exact_ids;
 use ebb_store::{lock, not_found};
 
+pub(crate) use self::answer::{CheckAnswer, CheckNext};
 use crate::advice;
 use crate::buckets::read_once::ReadOnce;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
@@ -39,20 +40,16 @@ use crate::waves::{after_plans, first_of_dry_run};
 
 /// Checks the request of a teardown, and returns its run, or the error and cause with which the state machine fails. It also
 /// answers an objection, and makes the first plan of a dry run.
-pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAnswer, Failure> {
-    let began = deps.services.clock.now();
-    let home = match parse_arn(execution) {
-        Ok(arn) => arn.account,
-        Err(run_error) => return Ok(refuse(&run_error, None, false)),
-    };
-    let Execution { input, started_at, redriven, .. } = started(&deps.services, execution).await?;
+pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Execution, deps: &PlannerDeps) -> CheckAnswer {
+    let (began, home) = (deps.services.clock.now(), arn.account);
+    let Execution { input, started_at, redriven, .. } = described;
     if is_objection(&input) {
         let answer = Box::pin(objection::answer(&input, execution, deps)).await;
-        return Ok(answer.unwrap_or_else(|run_error| refuse(&run_error, None, false)));
+        return answer.unwrap_or_else(|run_error| refuse(&run_error, None, false));
     }
     let request = match Request::parse(&input) {
         Ok(request) => request,
-        Err(run_error) => return Ok(refuse(&run_error, None, false)),
+        Err(run_error) => return refuse(&run_error, None, false),
     };
     let run = || async {
         refuse_name_of_dry_run(execution, request.dry_run)?;
@@ -65,18 +62,18 @@ pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAn
     };
     let requested = match retry_transient(&*deps.services.clock, run).await {
         Ok(run) => run,
-        Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
+        Err(run_error) => return refuse(&run_error, None, request.dry_run),
     };
     let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
         Ok(run) => run,
         Err(none) if none.run_result == RunResult::StackNotFound => {
-            return Ok(Box::pin(without_region(requested, &request, &none, deps)).await);
+            return Box::pin(without_region(requested, &request, &none, deps)).await;
         }
-        Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
+        Err(run_error) => return refuse(&run_error, None, request.dry_run),
     };
     let run = match retry_transient(&*deps.services.clock, || Box::pin(resolve_names(&run, deps))).await {
         Ok(run) => Box::pin(saving::with_saving(run, deps)).await,
-        Err(run_error) => return Ok(refuse(&run_error, Some(&run), run.dry_run)),
+        Err(run_error) => return refuse(&run_error, Some(&run), run.dry_run),
     };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
     if judged.is_ok()
@@ -90,7 +87,7 @@ pub(crate) async fn check(execution: &str, deps: &PlannerDeps) -> Result<CheckAn
         Err(run_error) => Box::pin(refuse_with_notes(&run_error, &run, deps)).await,
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
-    Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+    added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer)
 }
 
 /// Refuses a request whose `confirmResources` come from the input of a schedule. The command and other accounts start no
@@ -136,7 +133,7 @@ async fn refuse_with_notes(run_error: &RunError, run: &Run, deps: &PlannerDeps) 
 
 /// Returns the run with exact IDs in place of the names in `retainResources` and `confirmResources`. The state machines carry the
 /// run from here on, so nothing that renews or releases its lock depends on a name.
-async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
+pub(crate) async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
     if run.retain_resources.is_empty() && run.confirm_resources.is_empty() {
         return Ok(run.clone());
     }
@@ -145,7 +142,7 @@ async fn resolve_names(run: &Run, deps: &PlannerDeps) -> Result<Run> {
 }
 
 /// Logs the error and returns the answer that refuses the request. `run` is `None` if the check has not got that far.
-fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {
+pub(crate) fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {
     let output = match run {
         Some(run) => RunOutput::refusal(run, run_error),
         None => RunOutput::default().with_error(run_error.clone()),

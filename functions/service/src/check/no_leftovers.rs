@@ -1,9 +1,10 @@
 //! Answers a request with `onlyLeftovers` that has nothing to delete.
 
-use ebb_api::payload::CheckAnswer;
 use ebb_engine::RunOutput;
 use ebb_model::{Bucket, Result, Run, text};
 use ebb_store::leftovers;
+
+use crate::check::CheckAnswer;
 
 /// Succeeds with nothing to delete if the list has entries though none is open, and fails if it is empty or missing. A list
 /// proves that the stack's name has no typing error.

@@ -1,11 +1,11 @@
 //! Answers an event that keeps stacks or saves data, with the lock-keeper's code. Its execution ends with the check, and takes no lock.
 
 use ebb_api::objection::{KeepOfStack, Notice, ObjectionRequest};
-use ebb_api::payload::CheckAnswer;
 use ebb_model::Result;
 use ebb_runtime::places::OpenPlace;
 use ebb_store::bucket::retry::retry_transient;
 
+use crate::check::CheckAnswer;
 use crate::handlers::planner::PlannerDeps;
 use crate::sweep::announced::{Announcement, running_sweeps};
 

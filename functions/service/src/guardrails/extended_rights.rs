@@ -91,12 +91,12 @@ async fn are_granted(run: &Run, deps: &PlannerDeps) -> Result<bool> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_api::payload::{CheckAnswer, CheckNext};
     use ebb_api::progress::RunProgress;
     use ebb_engine::{Graph, Node, waves};
     use ebb_model::{Layout, StateDoc};
     use serde_json::{Value, json};
 
+    use crate::check::{CheckAnswer, CheckNext};
     use crate::testing::{Fixture, NETWORK, edit};
 
     async fn check(rights: &'static str, policy: &str, options: Value) -> CheckAnswer {

@@ -1,20 +1,20 @@
-//! The lock-keeper takes and renews the locks of a run. For a person, it also removes a lock, keeps and releases a stack, dismisses
+//! The lock-keeper renews the locks of a run. For a person, it also removes a lock, keeps and releases a stack, dismisses
 //! leftovers, saves data and undoes that. The Lambda function and the simulation both call [`handle`].
 
 pub use ebb_api::lock::{ForceUnlockAnswer, Unlocked};
-use ebb_api::payload::{AcquireAnswer, KeeperRequest, RenewAnswer};
+use ebb_api::payload::{KeeperRequest, RenewAnswer};
 use ebb_api::protocol;
 use ebb_engine::Guardrails;
+use ebb_model::Bucket;
 use ebb_model::aws::Services;
 use ebb_model::request::ForceUnlockRequest;
-use ebb_model::{Bucket, RunError};
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
 use ebb_store::keeps::UnreadKeep;
 use ebb_store::saving::Saver;
 use serde_json::Value;
 
-use crate::lock::{acquire, admit, force_unlock, renew};
+use crate::lock::{force_unlock, renew};
 use crate::saving::undo;
 use crate::{keeps, saving};
 
@@ -51,14 +51,6 @@ pub async fn answer(mut payload: Value, deps: &KeeperDeps) -> Result<Value, Fail
 /// Carries out one request to the lock-keeper, and returns its answer as JSON.
 pub async fn handle(request: KeeperRequest, deps: &KeeperDeps) -> Result<Value, Failure> {
     match request {
-        // A redrive continues after the check, and the keeper of the execution has ended.
-        KeeperRequest::Acquire { run, execution } if execution.redrive_count > 0 => {
-            write(&AcquireAnswer::refuse(&RunError::redriven(), &run))
-        }
-        KeeperRequest::Acquire { run, .. } => match admit::turn_away(&run, deps).await? {
-            Some(answer) => write(&answer),
-            None => write(&acquire::acquire(&run, deps).await?),
-        },
         KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
         KeeperRequest::Keep(request) => write(&keeps::keep(&request, UnreadKeep::Replace, deps).await?),

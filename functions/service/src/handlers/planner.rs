@@ -1,6 +1,6 @@
-//! The planner. For a teardown, it checks whether the execution may start (`check`) and says what to do next (`waves`). For a
+//! The planner. For a teardown, it checks the request and takes the locks (`open`), and says what to do next (`waves`). For a
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
-//! `ebb_engine`. Of AWS, it calls only S3, STS, DescribeExecution, ListExecutions and GetRole.
+//! `ebb_engine`.
 
 use std::sync::{Arc, Mutex};
 
@@ -18,7 +18,7 @@ use serde_json::Value;
 
 use crate::guardrails::protected;
 use crate::neighbours::Neighbourhood;
-use crate::{check, sweep, waves};
+use crate::{open, sweep, waves};
 
 /// The planner's dependencies, and what a warm container remembers.
 pub struct PlannerDeps {
@@ -55,8 +55,9 @@ pub fn read(payload: Value) -> Result<PlannerRequest, Failure> {
 /// Carries out one step of a teardown or a sweep, or lists the protected stacks, and returns the answer as JSON.
 pub async fn handle(request: PlannerRequest, deps: &PlannerDeps) -> Result<Value, Failure> {
     match request {
-        PlannerRequest::Check { execution } => write(&Box::pin(check::check(&execution, deps)).await?),
-        PlannerRequest::Plan(request) => write(&Box::pin(waves::plan(&request, deps)).await?),
+        PlannerRequest::Open(request) => write(&Box::pin(open::open(&request, deps)).await?),
+        PlannerRequest::Resume(request) => write(&Box::pin(open::resume(&request, deps)).await?),
+        PlannerRequest::Plan(request) => write(&Box::pin(waves::plan(&request, deps)).await),
         PlannerRequest::Sweep { execution } => write(&sweep::check(&execution, deps).await?),
         PlannerRequest::Select(request) => write(&Box::pin(sweep::choose(&request, deps)).await?),
         PlannerRequest::MarkUnreadable(request) => write(&Selected::crashed(&request, &deps.guardrails.app)),

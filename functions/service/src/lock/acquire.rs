@@ -1,39 +1,45 @@
 //! `acquire`: takes the locks of the stack and its nested stacks, or none. If a lock has another holder, the run waits as long as
 //! `lockWait` allows. It never removes such a lock.
 
-use ebb_api::payload::AcquireAnswer;
-use ebb_model::{Millis, Run, RunResult};
-use ebb_runtime::Failure;
+use ebb_model::aws::Services;
+use ebb_model::{FailState, Millis, Run, RunResult};
 use ebb_store::lock::acquire_all;
-
-use crate::handlers::lock_keeper::KeeperDeps;
 
 /// The shortest and the longest time between two tries, in seconds. Later tries are rarer, because each adds nine events to the
 /// history of the execution, which is full after 25,000.
 const SHORTEST_WAIT: u64 = 15;
 const LONGEST_WAIT: u64 = 60;
 
-/// Takes all locks of the run or none, and answers whether it may begin, has to wait, or is refused. Fails for a dry run.
-pub(crate) async fn acquire(run: &Run, deps: &KeeperDeps) -> Result<AcquireAnswer, Failure> {
-    if run.dry_run {
-        return Err(Failure::new(RunResult::Error.name(), "a dry run takes no lock"));
-    }
-    let clock = deps.services.clock.as_ref();
-    let bucket = match deps.services.accounts.bucket(run).await {
+/// How an attempt to take the locks has ended.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Attempt {
+    /// The run holds every lock.
+    Held,
+    /// Another holder has a lock, and the request allows to wait for it.
+    Wait {
+        seconds: u64,
+    },
+    Refused(FailState),
+}
+
+/// Takes all locks of a teardown or none, and says whether it may begin, has to wait, or is refused.
+pub(crate) async fn acquire(run: &Run, services: &Services) -> Attempt {
+    let clock = services.clock.as_ref();
+    let bucket = match services.accounts.bucket(run).await {
         Ok(bucket) => bucket,
-        Err(run_error) => return Ok(AcquireAnswer::refuse(&run_error, run)),
+        Err(run_error) => return Attempt::Refused(run.fail(&run_error)),
     };
     match acquire_all(bucket.as_ref(), clock, run).await {
         Ok(held) => {
             tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, locks = held.len(), "lock held");
-            Ok(AcquireAnswer::Segment)
+            Attempt::Held
         }
         Err(run_error) => {
             let left = if run_error.run_result == RunResult::LockHeld { wait_left(run, clock.now()) } else { 0 };
             tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, outcome = %run_error, left, "lock not held");
             match left {
-                0 => Ok(AcquireAnswer::refuse(&run_error, run)),
-                left => Ok(AcquireAnswer::Wait { seconds: left.min(next_try(run, clock.now())) }),
+                0 => Attempt::Refused(run.fail(&run_error)),
+                left => Attempt::Wait { seconds: left.min(next_try(run, clock.now())) },
             }
         }
     }
@@ -62,9 +68,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_repeated_acquire_succeeds_and_renews_the_lock() {
         let fixture = Fixture::new();
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Segment));
+        assert_eq!(acquire(&run(), &fixture.deps.services).await, Attempt::Held);
         fixture.wait(1_000).await;
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Segment));
+        assert_eq!(acquire(&run(), &fixture.deps.services).await, Attempt::Held);
         assert!(fixture.lock("S").unwrap().contains(&(T + 1_000 + TTL).to_string()));
     }
 
@@ -72,8 +78,8 @@ mod tests {
     async fn without_lock_wait_a_held_lock_refuses_the_run_and_the_error_names_the_owner() {
         let fixture = Fixture::new();
         fixture.put_lock("S", &foreign(T + TTL));
-        let answer = acquire(&run(), &fixture.deps).await.unwrap();
-        let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+        let answer = acquire(&run(), &fixture.deps.services).await;
+        let Attempt::Refused(fail) = answer else { panic!("{answer:?}") };
         assert_eq!(fail.error.as_deref(), Some("LockHeld"));
         let cause: Value = serde_json::from_str(&fail.cause.unwrap()).unwrap();
         assert!(cause["message"].as_str().unwrap().contains("jo@host:1"), "{cause}");
@@ -93,11 +99,11 @@ mod tests {
         waiting.options.lock_wait = 40;
         let mut waits = Vec::new();
         loop {
-            let answer = acquire(&waiting, &fixture.deps).await.unwrap();
+            let answer = acquire(&waiting, &fixture.deps.services).await;
             match answer {
-                AcquireAnswer::Wait { seconds } => waits.push(seconds),
+                Attempt::Wait { seconds } => waits.push(seconds),
                 _ => {
-                    let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+                    let Attempt::Refused(fail) = answer else { panic!("{answer:?}") };
                     assert_eq!(fail.error.as_deref(), Some("LockHeld"));
                     break;
                 }
@@ -115,7 +121,7 @@ mod tests {
         let mut waiting = run();
         waiting.options.lock_wait = MAX_LOCK_WAIT;
         let mut tries = 1;
-        while let AcquireAnswer::Wait { seconds } = acquire(&waiting, &fixture.deps).await.unwrap() {
+        while let Attempt::Wait { seconds } = acquire(&waiting, &fixture.deps.services).await {
             fixture.wait(seconds * 1000).await;
             tries += 1;
         }
@@ -128,28 +134,8 @@ mod tests {
         fixture.put_lock("S", "{");
         let mut waiting = run();
         waiting.options.lock_wait = 40;
-        let answer = acquire(&waiting, &fixture.deps).await.unwrap();
-        let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+        let answer = acquire(&waiting, &fixture.deps.services).await;
+        let Attempt::Refused(fail) = answer else { panic!("{answer:?}") };
         assert_eq!(fail.error.as_deref(), Some("LockError"));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_dry_run_takes_no_lock() {
-        let fixture = Fixture::new();
-        let mut dry = run();
-        dry.dry_run = true;
-        assert!(acquire(&dry, &fixture.deps).await.is_err());
-        assert_eq!(fixture.lock("S"), None);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_redriven_teardown_takes_no_lock() {
-        for (redrives, next) in [(0, "segment"), (1, "refuse")] {
-            let fixture = Fixture::new();
-            fixture.executes(true, None);
-            let request = json!({"action": "acquire", "run": run(), "execution": {"Name": "a", "RedriveCount": redrives}});
-            let answer = crate::handlers::lock_keeper::answer(ebb_api::protocol::signed(request), &fixture.deps).await.unwrap();
-            assert_eq!((&answer["next"], fixture.lock("S").is_some()), (&json!(next), redrives == 0));
-        }
     }
 }

@@ -94,11 +94,10 @@ async fn bucket_of(request: &ForceUnlockRequest, deps: &KeeperDeps) -> Result<Ar
 
 #[cfg(test)]
 mod tests {
-    use ebb_api::payload::AcquireAnswer;
     use serde_json::json;
 
     use super::*;
-    use crate::lock::acquire::acquire;
+    use crate::lock::acquire::{Attempt, acquire};
     use crate::lock::testing::{Fixture, T, foreign, run};
 
     fn request(stack: &str) -> ForceUnlockRequest {
@@ -143,9 +142,9 @@ mod tests {
         fixture.put_lock("S", "[]");
         let mut waiting = run();
         waiting.options.lock_wait = 40;
-        assert_eq!(acquire(&waiting, &fixture.deps).await, Ok(AcquireAnswer::Wait { seconds: 15 }));
+        assert_eq!(acquire(&waiting, &fixture.deps.services).await, Attempt::Wait { seconds: 15 });
         unlock(&fixture, &request("S")).await;
-        assert_eq!(acquire(&waiting, &fixture.deps).await, Ok(AcquireAnswer::Segment));
+        assert_eq!(acquire(&waiting, &fixture.deps.services).await, Attempt::Held);
     }
 
     #[tokio::test(start_paused = true)]

@@ -46,7 +46,7 @@ mod tests {
     async fn the_locks_of_a_running_execution_and_its_nested_stacks_are_renewed() {
         let fixture = Fixture::new();
         fixture.put_state("S~A");
-        crate::lock::acquire::acquire(&run(), &fixture.deps).await.unwrap();
+        crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         fixture.wait(120_000).await;
         fixture.executes(true, Some(run()));
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());
@@ -56,14 +56,10 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_execution_of_another_protocol_gets_no_lock_and_its_keeper_ends() {
+    async fn the_keeper_of_another_protocol_renews_nothing_and_ends() {
         let fixture = Fixture::new();
         fixture.executes(true, Some(run()));
-        let acquire = serde_json::json!({"action": "acquire", "run": run()});
-        assert_eq!(crate::handlers::lock_keeper::answer(acquire, &fixture.deps).await.unwrap_err().name, "OtherProtocol");
-        assert_eq!(fixture.lock("S"), None);
-
-        crate::lock::acquire::acquire(&run(), &fixture.deps).await.unwrap();
+        crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         let lock = fixture.lock("S");
         fixture.wait(120_000).await;
         let renew = serde_json::json!({"action": "renew", "execution": EXECUTION, "run": run()});
@@ -76,12 +72,25 @@ mod tests {
         assert_ne!(fixture.lock("S"), lock);
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn a_lock_is_renewed_whatever_the_guardrails_say() {
+        let mut fixture = Fixture::new();
+        fixture.executes(true, Some(run()));
+        crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
+        let before = fixture.lock("S").unwrap();
+        fixture.configure("EBB_DENY_STACKS", "*");
+        fixture.put(&run().key().state(), "no state");
+        fixture.wait(1_000).await;
+        assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());
+        assert_ne!(fixture.lock("S").unwrap(), before);
+    }
+
     /// cdkd's `force-unlock` removes only the lock of the parent. The next deployment needs the others.
     #[tokio::test(start_paused = true)]
     async fn without_the_root_lock_those_of_nested_stacks_are_closed_and_the_run_is_settled() {
         let fixture = Fixture::new();
         fixture.put_state("S~A");
-        crate::lock::acquire::acquire(&run(), &fixture.deps).await.unwrap();
+        crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         fixture.executes(true, Some(run()));
         fixture.put_lock("S", &foreign(T + 600_000));
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer::Over { run: run().into() }));
@@ -108,7 +117,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_answer_says_whether_the_keeper_continues_settles_or_ends() {
         let fixture = Fixture::new();
-        crate::lock::acquire::acquire(&run(), &fixture.deps).await.unwrap();
+        crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         let before = fixture.lock("S");
         fixture.wait(1000).await;
         let mut dry = run();

@@ -1,12 +1,12 @@
 //! Tests runs while another state is too large, in another encoding, hidden by old files, or not given out.
 
-use ebb_api::payload::CheckNext;
 use ebb_model::BucketErrorKind;
 use ebb_model::cdkd::state::size::MAX_BYTES;
 use ebb_store::index::listed_states;
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, run_of, state, tear_down};
+use crate::check::CheckNext;
 use crate::testing::Fixture;
 
 const OTHER: &str = "cdkd/Other/us-east-1/state.json";

@@ -1,12 +1,13 @@
 //! A teardown that names a dry run in `plan` deletes no more than that shows.
 
-use ebb_api::payload::{CheckNext, PlanNext};
+use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, Status, TaskOutcome, TaskResult};
 use ebb_model::aws::BucketErrorKind;
 use ebb_model::{Code, Preflight, Refusal, Run, RunResult, run_id};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, state};
+use crate::check::CheckNext;
 use crate::testing::{Fixture, Segment, run};
 
 pub(super) const QUEUE: &str = "AWS::SQS::Queue";

@@ -1,8 +1,9 @@
-use ebb_api::payload::{CheckAnswer, CheckNext, PlannerRequest};
+use ebb_api::payload::PlannerRequest;
 use ebb_engine::keeps::Kept;
 use ebb_model::{BucketErrorKind, Execution, RunResult, run_id};
 use serde_json::{Value, json};
 
+use crate::check::{CheckAnswer, CheckNext};
 use crate::handlers::planner::handle;
 use crate::testing::*;
 
@@ -47,7 +48,6 @@ async fn check_returns_the_run_of_the_execution() {
     // The parameter `AllowDeleteRetained` is empty.
     expected.denied_options = vec!["deleteRetained".to_owned()];
     assert_eq!((answer.next, answer.run.as_ref()), (CheckNext::Lock, Some(&expected)));
-    assert_eq!((answer.segment, answer.plan.step), (1, 0));
     let answer = fixture.check(json!({"stack": "EdgeNetwork", "region": "us-east-1", "dryRun": true})).await;
     expected.dry_run = true;
     assert_eq!((answer.next, answer.run), (CheckNext::DryRun, Some(expected)));
@@ -65,18 +65,6 @@ async fn the_error_for_the_consoles_default_input_contains_an_example() {
         }
     }
     assert_eq!(fixture.calls(), Vec::<String>::new(), "the bucket is not read for an invalid request");
-}
-
-// The state machine tries again.
-#[tokio::test(start_paused = true)]
-async fn an_execution_that_describe_execution_does_not_know_yet_is_not_refused() {
-    let fixture = Fixture::new();
-    let ask = |arn: &str| PlannerRequest::Check { execution: arn.into() };
-    assert_eq!(handle(ask(ARN), &fixture.deps).await.unwrap_err().name, "ExecutionNotFound");
-    fixture.executes(Err(RunResult::Error.because("throttled")));
-    assert_eq!(handle(ask(ARN), &fixture.deps).await.unwrap_err().name, "Error");
-    let answer = handle(ask("arn:aws:states:us-east-1:1:stateMachine:m"), &fixture.deps).await.unwrap();
-    refused(&serde_json::from_value(answer).unwrap(), RunResult::InvalidRequest);
 }
 
 #[tokio::test(start_paused = true)]
@@ -488,8 +476,10 @@ async fn only_a_dry_run_may_have_the_name_of_a_plan() {
         let input = input.to_string();
         fixture.executes(Ok(Some(Execution { input, started_at: T, running: true, redriven: false, end: None })));
         let execution = format!("{}:ebb-{machine}:{name}", ARN.rsplitn(3, ':').last().unwrap());
-        let request = if machine == "sweep" { PlannerRequest::Sweep { execution } } else { PlannerRequest::Check { execution } };
-        handle(request, &fixture.deps).await.unwrap()["cause"].as_str().map(str::to_owned)
+        if machine == "teardown" {
+            return fixture.check_as(&execution).await.fail.cause;
+        }
+        handle(PlannerRequest::Sweep { execution }, &fixture.deps).await.unwrap()["cause"].as_str().map(str::to_owned)
     };
     for (machine, mut input) in [
         ("teardown", teardown("EdgeNetwork", "us-east-1")),

@@ -1,9 +1,9 @@
-use ebb_api::payload::{CheckAnswer, CheckNext};
 use ebb_engine::record::Ended;
 use ebb_engine::{Graph, waves};
 use ebb_model::{BucketErrorKind, Run, RunResult};
 use serde_json::{Value, json};
 
+use crate::check::{CheckAnswer, CheckNext};
 use crate::testing::*;
 
 fn request(more: Value) -> Value {

@@ -1,10 +1,11 @@
 //! Tests runs whose neighbours need a resource without an export, or have their states under another prefix.
 
-use ebb_api::payload::{CheckNext, PlanNext};
+use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, Status, TaskOutcome};
 use ebb_model::{BucketErrorKind, Code, Preflight, Run};
 use serde_json::{Value, json};
 
+use crate::check::CheckNext;
 use crate::testing::*;
 
 const REGION: &str = "us-east-1";

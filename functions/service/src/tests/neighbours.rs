@@ -1,12 +1,13 @@
 //! Tests runs whose neighbours record the same resources, or use values of the run's stacks.
 
-use ebb_api::payload::{CheckNext, PlanNext, PlanRequest};
+use ebb_api::payload::{PlanNext, PlanRequest};
 use ebb_engine::keeps::Kept;
 use ebb_engine::{RunRecord, Status, TaskOutcome};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{BucketErrorKind, Code, Preflight, Run, RunResult};
 use serde_json::{Value, json};
 
+use crate::check::CheckNext;
 use crate::testing::*;
 
 const REGION: &str = "us-east-1";

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use ebb_api::payload::CheckNext;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::{Run, RunResult, WarningKind};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, run_of, tear_down};
+use crate::check::CheckNext;
 use crate::testing::{Fixture, Segment, run};
 
 const QUEUE_URL: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/jobs";

@@ -1,10 +1,10 @@
 //! A keep or a retain by event.
 
-use ebb_api::payload::{CheckAnswer, CheckNext};
 use ebb_model::StackKey;
 use ebb_testing::ACCOUNT;
 use serde_json::{Value, json};
 
+use crate::check::{CheckAnswer, CheckNext};
 use crate::testing::{Fixture, run};
 
 const DAY: u64 = 86_400_000;

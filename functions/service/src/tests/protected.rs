@@ -1,7 +1,7 @@
-use ebb_api::payload::CheckNext;
 use ebb_model::Refusal;
 use serde_json::{Value, json};
 
+use crate::check::CheckNext;
 use crate::handlers::planner::handle;
 use crate::testing::{Fixture, run};
 

@@ -20,7 +20,7 @@ use ebb_api::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, RunRecord, waves};
-use ebb_model::{Bucket, Caution, FailState, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult};
+use ebb_model::{Bucket, Caution, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;
@@ -56,7 +56,7 @@ const LONGEST_ERROR: Millis = 10 * 60_000;
 
 /// Plans the next step of a run. After an error that can pass, the answer says to wait, for up to `LONGEST_ERROR`. After any
 /// other, it says to stop.
-pub(crate) async fn plan(request: &PlanRequest, deps: &PlannerDeps) -> Result<PlanAnswer, Failure> {
+pub(crate) async fn plan(request: &PlanRequest, deps: &PlannerDeps) -> PlanAnswer {
     let began = deps.services.clock.now();
     let run = &request.run;
     let mut warm = std::mem::take(&mut *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
@@ -76,7 +76,7 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &PlannerDeps) -> Result<Pl
     };
     let answer = answer.await;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
-    Ok(match answer {
+    match answer {
         Ok(answer) => {
             let next = answer.next;
             tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, step = answer.step, wave = answer.wave, tasks = answer.tasks.len(), ?next, "planned");
@@ -88,17 +88,17 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &PlannerDeps) -> Result<Pl
             let since = request.errors_since.unwrap_or(now);
             if now.saturating_sub(since) >= LONGEST_ERROR {
                 tracing::error!(run = %run.run_id, cause = %run_error.message, "not planned for a long time, stopped");
-                return Ok(stop(&run_error, request.step, run));
+                return stop(&run_error, request.step, run);
             }
             tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned, trying again");
-            let again = blank(PlanNext::Wait, request.step);
+            let again = PlanAnswer::blank(PlanNext::Wait, request.step);
             PlanAnswer { seconds: Some(TRY_AGAIN_SECONDS), errors_since: Some(since), ..again }
         }
         Err(run_error) => {
             tracing::error!(run = %run.run_id, error = %run_error.run_result, cause = %run_error.message, "stopped");
             stop(&run_error, request.step, run)
         }
-    })
+    }
 }
 
 /// The first plan of a dry run, from what its check has just read. It reads the rest through `at`, and writes its record to
@@ -112,7 +112,7 @@ pub(crate) async fn first_of_dry_run(
     began: Millis,
 ) -> Result<PlanAnswer> {
     let run = at.run;
-    let request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
+    let request = PlanRequest::first(run.clone());
     let mut warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
     let planner = Planner { deps, bucket, assumed: at.bucket, run, began };
     let surveyed = Surveyed { survey: Ok(Some(survey)), earlier_runs };
@@ -121,25 +121,9 @@ pub(crate) async fn first_of_dry_run(
     Ok(answer)
 }
 
-/// Returns an answer that has only `next` and `step`.
-fn blank(next: PlanNext, step: u64) -> PlanAnswer {
-    let fail = FailState::default();
-    PlanAnswer {
-        next,
-        step,
-        wave: None,
-        tasks: Vec::new(),
-        in_one_call: false,
-        seconds: None,
-        errors_since: None,
-        output: None,
-        fail,
-    }
-}
-
 /// Returns the answer that stops the run with this error.
 fn stop(run_error: &RunError, step: u64, run: &Run) -> PlanAnswer {
-    PlanAnswer { fail: run.fail(run_error), ..blank(PlanNext::Stop, step) }
+    PlanAnswer { fail: run.fail(run_error), ..PlanAnswer::blank(PlanNext::Stop, step) }
 }
 
 /// What the first plan is made from.
@@ -412,7 +396,7 @@ impl Planner<'_> {
 
     /// The answer for the record's step. It depends only on the record and its states, so a repeated call returns the same.
     fn answer_of(&self, record: &RunRecord, files: &Files) -> Result<PlanAnswer> {
-        let mut answer = blank(record.answer.next, record.step);
+        let mut answer = PlanAnswer::blank(record.answer.next, record.step);
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
             let graph = run_scope::graph(record, files)?;
@@ -436,7 +420,7 @@ fn is_ending(record: &RunRecord, request: &PlanRequest) -> bool {
 /// The last answer of a segment. After an error, the segment tries again.
 fn ended_with(ended: Result<FinishAnswer, Failure>, step: u64) -> Result<PlanAnswer> {
     let FinishAnswer { output, fail, .. } = ended.map_err(|failure| RunResult::Error.because(failure.message))?;
-    Ok(PlanAnswer { output: Some(output), fail, ..blank(PlanNext::Finish, step) })
+    Ok(PlanAnswer { output: Some(output), fail, ..PlanAnswer::blank(PlanNext::Finish, step) })
 }
 
 /// Returns the error `RunRecordLost`. `why` completes the sentence "the run record …".

@@ -174,7 +174,12 @@ impl App {
     pub(crate) fn services(self: &Arc<Self>) -> Services {
         let clock = self.organization.clock.clone();
         let accounts = Arc::new(Sessions::new(self.organization.clone()));
-        Services { clock, executions: self.clone(), accounts, defaults: self.organization.defaults.clone() }
+        Services {
+            clock,
+            executions: Arc::new(StepFunctions(self.clone())),
+            accounts,
+            defaults: self.organization.defaults.clone(),
+        }
     }
 
     pub(crate) async fn function(self: &Arc<Self>, name: &str, payload: Value) -> Result<Value, Failure> {
@@ -216,11 +221,20 @@ impl App {
     }
 }
 
+/// Step Functions, as the functions see it.
+struct StepFunctions(Arc<App>);
+
 #[async_trait]
-impl Executions for App {
+impl Executions for StepFunctions {
     async fn describe(&self, arn: &str) -> Result<Option<Execution>, RunError> {
-        self.organization.call(TIMES.call.ms).await;
-        Ok(held(&self.executions).get(arn).map(|counted| counted.execution.clone()))
+        self.0.organization.call(TIMES.call.ms).await;
+        Ok(held(&self.0.executions).get(arn).map(|counted| counted.execution.clone()))
+    }
+
+    async fn start_keeper(&self, teardown_arn: &str, input: &Value) -> Result<(), RunError> {
+        self.0.organization.call(TIMES.call.ms).await;
+        drop(self.0.start("keeper", Some(ebb_runtime::runs::parse_arn(teardown_arn)?.name), input.clone()));
+        Ok(())
     }
 }
 

@@ -1,11 +1,11 @@
 //! A first deployment that was cancelled is a stack.
 
-use ebb_api::payload::CheckNext;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::RunResult;
 use ebb_store::cdkd::state_file::from_journal;
 
 use super::*;
+use crate::check::CheckNext;
 
 async fn stacks(preview: &Preview) -> Vec<String> {
     let stacks = preview.fixture.deps.index.stacks(&*preview.fixture.bucket, "cdkd").await.unwrap();
@@ -38,7 +38,7 @@ async fn it_has_no_plan_while_its_deployment_may_still_run() {
     assert_eq!(preview.fixture.check(request.clone()).await.output.unwrap()["refusal"], "FirstDeployment");
     preview.fixture.wait(HOUR).await;
     let answer = preview.fixture.check(request).await;
-    assert!(answer.next != CheckNext::Answer && answer.first_wave.is_some(), "{answer:?}");
+    assert!(answer.next != CheckNext::Answer && answer.first_plan.is_some(), "{answer:?}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,12 +1,13 @@
 //! A stack that meets the conditions and stays makes a sweep `Partial`, unless someone has decided that it stays.
 
-use ebb_api::payload::{CheckAnswer, CheckNext, PlannerRequest};
+use ebb_api::payload::PlannerRequest;
 use ebb_engine::keeps::Kept;
 use ebb_model::BucketErrorKind;
 use serde_json::{Value, json};
 
 use super::night::{DAY, bucket, clean, importing, night, put, stack, topic, with};
 use super::{authorize, check, key, read, request, select};
+use crate::check::{CheckAnswer, CheckNext};
 use crate::handlers::planner::handle;
 use crate::testing::{Fixture, T};
 
@@ -186,9 +187,8 @@ async fn when_a_stack_of_a_cycle_fails_those_that_have_not_begun_stay() {
 /// The check of an execution that a sweep has started, and of one that a person has.
 async fn answers(fixture: &Fixture, input: Value) -> [CheckAnswer; 2] {
     let by_hand = fixture.check(input).await;
-    let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:20251206T054640000Z-1a2b3c4d-0.1-B".to_owned();
-    let answer = handle(PlannerRequest::Check { execution }, &fixture.deps).await.unwrap();
-    [serde_json::from_value::<CheckAnswer>(answer).unwrap(), by_hand]
+    let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:20251206T054640000Z-1a2b3c4d-0.1-B";
+    [fixture.check_as(execution).await, by_hand]
 }
 
 async fn checks(fixture: &Fixture, input: Value) -> [CheckNext; 2] {

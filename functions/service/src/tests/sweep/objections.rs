@@ -3,7 +3,6 @@
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use ebb_api::payload::CheckNext;
 use ebb_api::schedule::{Definition, Starts};
 use ebb_engine::sweep::Sweep;
 use ebb_engine::sweep::payload::SweepNext;
@@ -14,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::night::{put, stack};
 use super::{authorize, check, read, request, select, stacks, wave};
+use crate::check::CheckNext;
 use crate::handlers::planner::PlannerDeps;
 use crate::testing::Fixture;
 
