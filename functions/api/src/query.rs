@@ -29,7 +29,13 @@ pub enum Question {
     /// Each [`StackRef`] that is kept, also if the stack is gone.
     Keeps { place: Place },
     /// The [`super::progress::RunProgress`] of a teardown. `null` until it has made its first plan.
-    Progress { execution: String },
+    Progress {
+        execution: String,
+        #[serde(default, skip_serializing_if = "is_default")]
+        with_plan: bool,
+    },
+    /// The region of the stack, if a dry run with this input, which is JSON text, would pass its check. Otherwise `null`.
+    Check { input: String },
     /// The [`super::progress::RunProgress`] of a dry run. `null` if it left no record.
     Plan { place: Place, stack: StackRef, run_id: String },
     /// The [`PlannedStacks`] of a sweep or its dry run with this input, which is JSON text.

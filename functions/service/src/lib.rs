@@ -24,7 +24,7 @@
 
 mod advice;
 mod buckets;
-mod check;
+pub mod check;
 mod finish;
 mod first_record;
 pub mod forecast;

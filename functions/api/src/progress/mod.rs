@@ -17,6 +17,9 @@ pub struct RunProgress {
     /// Only in a dry run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub effects: Vec<EffectGroup>,
+    /// For a teardown that has passed its checks, if the question asks for it: its resources and effects as a plan shows them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<Box<RunProgress>>,
 }
 
 #[serde_with::skip_serializing_none]
@@ -135,7 +138,21 @@ impl RunProgress {
             resources: record.resources.iter().filter(|(_, row)| !record.has_found_gone(row)).map(resource).collect(),
             left_ms,
             effects,
+            plan: None,
         }
+    }
+
+    /// Returns what a teardown deletes and what is lost with that, or `None` while its checks can still refuse it or change that.
+    pub fn plan_of_teardown(record: &RunRecord) -> Option<Box<RunProgress>> {
+        if !record.takes_effect() {
+            return None;
+        }
+        let mut plan = RunProgress::from_record(&record.as_dry_run(), None, record.at);
+        // Only a dry run tries whether another option would delete what stays.
+        for affected in plan.effects.iter_mut().flat_map(|group| &mut group.resources) {
+            affected.option = None;
+        }
+        Some(Box::new(plan))
     }
 }
 

@@ -42,6 +42,20 @@ pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
     print_ending(plans, detail, plan.seconds, screen);
 }
 
+/// Prints what a teardown that has begun deletes, and what stays or is lost. Its end has the warnings.
+pub(crate) fn print_of_teardown(plan: &StackPlan, screen: &Screen) {
+    let plans = std::slice::from_ref(plan);
+    let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
+    screen.gap();
+    screen.title(&format!("Teardown of {}", plan.stack), &place(plans));
+    types::print(plan, screen);
+    effects::print_others(plans, detail, screen);
+    effects::print_what_stays(plans, detail, screen);
+    effects::print_what_is_lost(plans, detail, screen);
+    effects::print_overridden(plans, detail, screen);
+    screen.gap();
+}
+
 /// Prints one plan for several stacks. `seconds` is the usual time of all teardowns. The command has named the stacks `left_out`,
 /// too.
 pub(crate) fn print_several(plans: &[StackPlan], left_out: &[String], seconds: Option<u64>, screen: &Screen) {
@@ -77,7 +91,7 @@ pub(crate) fn print_of_sweep(plans: &[StackPlan], screen: &Screen) {
 fn place(plans: &[StackPlan]) -> Vec<String> {
     let Some(first) = plans.first() else { return Vec::new() };
     let mut facts = Vec::new();
-    if plans.iter().all(|plan| plan.region == first.region) {
+    if !first.region.is_empty() && plans.iter().all(|plan| plan.region == first.region) {
         facts.push(text::display(&first.region));
     }
     if plans.iter().all(|plan| plan.account == first.account) {

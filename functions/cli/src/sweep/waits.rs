@@ -41,7 +41,7 @@ impl Waits {
         }
         let (mut news, now) = (Vec::new(), clock::now());
         for (execution, stack) in self.due(running) {
-            let question = Question::Progress { execution: execution.to_owned() };
+            let question = Question::Progress { execution: execution.to_owned(), with_plan: false };
             let (hindrance, progress) =
                 tokio::join!(waits::what_teardown_waits_for(execution, app), app.ask::<Option<RunProgress>>(&question));
             // All teardowns wait for a pause with the same words.

@@ -80,6 +80,7 @@ impl<'a> Ends<'a> {
         let Steps { route, screen, has_started, .. } = self.steps;
         let voice = match self.entries.len() {
             _ if ready.is_silent => Voice::Silent,
+            1 if ready.request.plan.is_none() && !ready.request.is_of_leftovers() => Voice::WithPlan,
             1 => Voice::Alone,
             _ => Voice::AmongOthers,
         };

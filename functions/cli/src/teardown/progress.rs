@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 
 use ebb_api::progress::{ResourceProgress, RunProgress};
-use ebb_api::query::Question;
+use ebb_api::query::{Place, Question};
 use ebb_engine::record::Counts;
 use ebb_engine::{RunOutput, Status};
 use ebb_model::request::label;
@@ -15,7 +15,7 @@ use ebb_model::{Millis, Request, text};
 
 use crate::app::App;
 use crate::error::Result;
-use crate::plan::{known_as, short_names};
+use crate::plan::{StackPlan, known_as, print_of_teardown, short_names};
 use crate::screen::{Live, Screen, Tone};
 use crate::{clock, waits};
 
@@ -27,6 +27,8 @@ const BEFORE_THE_LOCK: &str = "Checking the request and taking the lock";
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Voice {
     Alone,
+    /// The command has shown no plan, so the teardown's own comes first.
+    WithPlan,
     /// Each line names the stack.
     AmongOthers,
     /// No resource gets a line.
@@ -35,6 +37,9 @@ pub(super) enum Voice {
 
 pub(crate) struct TeardownDisplay<'a> {
     stack: String,
+    /// The request's region and place, for the title of the plan.
+    region: Option<String>,
+    place: Place,
     names: ShortNames,
     voice: Voice,
     /// When a request with `lockWait` gives up.
@@ -56,6 +61,8 @@ impl<'a> TeardownDisplay<'a> {
         let lock_wait = Some(request.options.lock_wait).filter(|seconds| *seconds > 0);
         TeardownDisplay {
             stack: text::display(&request.stack),
+            region: request.region.clone(),
+            place: Place::from_request(request),
             names: ShortNames::default(),
             voice: Voice::Alone,
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),
@@ -77,17 +84,21 @@ impl<'a> TeardownDisplay<'a> {
         TeardownDisplay { voice, ..self }
     }
 
-    /// Whether the teardown has settled resources since the last look, and each of them gets a line.
+    /// Whether the plan is still to be shown, or the teardown has settled resources since the last look, and each gets a line.
     pub(super) fn lacks_lines(&self, end: &RunOutput) -> bool {
+        if self.voice == Voice::WithPlan {
+            return end.counts.is_some() && !end.result.is_refusal();
+        }
         let with = |status: Status| self.settled.values().filter(|shown| **shown == status).count();
         let [deleted, retained, skipped, failed, blocked] =
             [Status::Deleted, Status::Retained, Status::Skipped, Status::Failed, Status::Blocked].map(with);
         self.lists_all() && end.counts != Some(Counts { deleted, retained, skipped, failed, blocked })
     }
 
-    /// Says whether each settled resource gets a line: in a pipe or with `--verbose`, unless the voice is silent.
+    /// Says whether each settled resource gets a line: in a pipe or with `--verbose`, unless the voice is silent or the plan is
+    /// still to come.
     fn lists_all(&self) -> bool {
-        self.voice != Voice::Silent && (!self.screen.is_live() || self.screen.is_verbose)
+        matches!(self.voice, Voice::Alone | Voice::AmongOthers) && (!self.screen.is_live() || self.screen.is_verbose)
     }
 
     /// What stands before a text about this teardown.
@@ -97,7 +108,18 @@ impl<'a> TeardownDisplay<'a> {
 
     /// Asks the installation how far the teardown is, and what it waits for.
     pub(crate) async fn look(&mut self, execution: &str, app: &App) {
-        let progress = app.ask::<Option<RunProgress>>(&Question::Progress { execution: execution.to_owned() }).await;
+        let question = Question::Progress { execution: execution.to_owned(), with_plan: self.voice == Voice::WithPlan };
+        let progress = app.ask::<Option<RunProgress>>(&question).await;
+        if let Ok(Some(RunProgress { plan: Some(plan), .. })) = &progress {
+            let known = StackPlan {
+                stack: self.stack.clone(),
+                region: self.region.clone().unwrap_or_default(),
+                account: app.account_of(&self.place).to_owned(),
+                ..StackPlan::default()
+            };
+            print_of_teardown(&known.with_record(&plan.resources, &plan.effects), self.screen);
+            self.voice = Voice::Alone;
+        }
         let may_wait = self.wait.is_some() || self.lock_until.is_some() && matches!(progress, Ok(None));
         if may_wait || clock::since(self.asked_at) > waits::ASK_EVERY {
             let wait = waits::what_teardown_waits_for(execution, app).await;

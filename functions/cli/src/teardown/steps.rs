@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
 use ebb_api::outcome::Outcome;
+use ebb_api::query::Question;
 use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::cause::warning::WarningKind;
@@ -58,7 +59,7 @@ pub(super) enum Prepared {
 }
 
 pub(super) struct Ready {
-    /// It is bound to its plan.
+    /// It is bound to its plan, if it has one.
     pub(super) request: Request,
     /// The teardown will be refused, so only its end is shown.
     pub(super) is_silent: bool,
@@ -126,6 +127,9 @@ impl Steps<'_> {
         let prepared = match plan {
             _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }.into()),
             Some(plan) => self.review(request, plan, Layout::Alone)?,
+            None if let Some(request) = self.without_plan(request).await => {
+                return Ok(Prepared::Ready(Ready { request, is_silent: false }.into()));
+            }
             None => self.review(request, self.plan(request).await?, Layout::Alone)?,
         };
         if matches!(&prepared, Prepared::Ready(ready) if !ready.is_silent) {
@@ -133,6 +137,19 @@ impl Steps<'_> {
             self.screen.line("");
         }
         Ok(prepared)
+    }
+
+    /// Returns the request with its region, if its teardown needs no dry run. With `--yes`, no one reads a plan before the deletes,
+    /// so the teardown of one stack can show its own. A command that does not wait for it would show none. The plan of leftovers
+    /// also chooses among them, and the plans of several stacks give their order.
+    async fn without_plan(&self, request: &Request) -> Option<Request> {
+        let Route::Direct(app) = &self.route else { return None };
+        if self.mode != Mode::Yes || self.wait != Wait::UntilEnded || self.has_several || request.is_of_leftovers() {
+            return None;
+        }
+        let _busy = self.screen.busy(format!("Checking {}", request.stack));
+        let region: Option<String> = app.ask(&Question::Check { input: request.to_json().to_string() }).await.ok()?;
+        Some(Request { region: Some(region?), ..request.clone() })
     }
 
     /// Shows the plan, and says whether a teardown can follow.

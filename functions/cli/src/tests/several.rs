@@ -2,6 +2,7 @@
 //! `INSTA_UPDATE=always` renews the tables.
 
 mod later;
+mod one_stack;
 mod properties;
 mod screens;
 mod session;

@@ -24,7 +24,7 @@ use ebb_runtime::role_rights;
 use ebb_service::history::Reach;
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::{NO_BUCKET, Site, unless_hub};
-use ebb_service::{history, previews, schedule};
+use ebb_service::{check, history, previews, schedule};
 use ebb_store::bucket::{conformance, expiry};
 use serde_json::{Value, json};
 
@@ -80,7 +80,8 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
         Question::Keeps { place } => {
             json!(keeps::kept_stacks(&Site::open(&place, deps).await?, deps.services.clock.now()).await?)
         }
-        Question::Progress { execution } => json!(progress::for_teardown(&execution, deps).await?),
+        Question::Progress { execution, with_plan } => json!(progress::for_teardown(&execution, with_plan, deps).await?),
+        Question::Check { input } => json!(Box::pin(check::region_if_clear(&input, deps)).await),
         Question::Plan { place, stack, run_id } => json!(progress::for_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter, dates, is_for_restore } => {
             let Some(opened) = unless_hub(open(&place, region.as_deref(), deps).await, &place, deps)? else {

@@ -29,12 +29,13 @@ pub(super) async fn wait(execution: &str, deps: &OverviewDeps) -> Result<Option<
 }
 
 /// Returns the progress of a teardown, or `None` until it has a run record.
-pub(super) async fn for_teardown(execution: &str, deps: &OverviewDeps) -> Result<Option<RunProgress>> {
+pub(super) async fn for_teardown(execution: &str, with_plan: bool, deps: &OverviewDeps) -> Result<Option<RunProgress>> {
     let Some(run) = run_of(execution, deps).await? else { return Ok(None) };
     let bucket = deps.services.accounts.bucket(&run).await?;
     let Some(recorded) = record::read(&*bucket, &run).await? else { return Ok(None) };
     let graph = state_file::graph(&*bucket, &recorded.record).await;
-    Ok(Some(RunProgress::from_record(&recorded.record, graph.as_ref(), deps.services.clock.now())))
+    let plan = if with_plan { RunProgress::plan_of_teardown(&recorded.record) } else { None };
+    Ok(Some(RunProgress { plan, ..RunProgress::from_record(&recorded.record, graph.as_ref(), deps.services.clock.now()) }))
 }
 
 /// Returns the resources and effects of a dry run, or `None` if its record is missing or cannot be parsed. A dry run has no

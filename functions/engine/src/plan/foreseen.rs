@@ -1,5 +1,5 @@
-//! What a dry run notes about its deletes, and what binds a teardown to one. A teardown without `plan` notes only
-//! `leaves_interfaces`, for its progress, and the choices that it overrides.
+//! What a run notes about its deletes, and what binds a teardown to a dry run. A teardown without `plan` notes what its states
+//! tell, and asks AWS nothing for that.
 
 use std::collections::BTreeSet;
 
@@ -130,6 +130,20 @@ impl RunRecord {
             row.change(Status::Deleted, self.at).map_err(|illegal| RunResult::Error.because(format!("{id}: {illegal}")))?;
         }
         Ok(())
+    }
+
+    /// Returns the record of a teardown as that of a dry run, in which each delete that has not failed is still to come.
+    #[must_use]
+    pub fn as_dry_run(&self) -> RunRecord {
+        let mut record = self.clone();
+        record.run.dry_run = true;
+        record.run_error = None;
+        for row in record.resources.values_mut() {
+            if matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
+                row.status = Status::Waiting;
+            }
+        }
+        record
     }
 
     /// Returns what the run stores of its plan, or `None` if it is not bound to one.

@@ -20,8 +20,7 @@ use crate::{Fate, Graph, Node, RunRecord};
 /// With this tag, CDK's `autoDeleteObjects` and `autoDeleteImages` let a handler empty the container.
 const AUTO_DELETE_TAGS: [&str; 2] = ["aws-cdk:auto-delete-objects", "aws-cdk:auto-delete-images"];
 
-/// Notes the identity of each resource and the effects of its delete in the first record of a dry run or a bound run. `states`
-/// are by stack.
+/// Notes the identity of each resource and the effects of its delete in the first record of a run. `states` are by stack.
 pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &StateDoc>) {
     let lives: BTreeMap<&str, Option<Value>> =
         states.iter().map(|(stack, state)| (*stack, state.member("stackInstanceId"))).collect();

@@ -5,6 +5,7 @@
 //! If `Api` imports an export of `Data`, the answer is a refusal that names `Api`. Otherwise it is the run, which the state
 //! machine passes to every later step.
 
+mod ahead;
 mod answer;
 mod if_exists;
 mod no_leftovers;
@@ -27,6 +28,7 @@ use ebb_store::bucket::retry::retry_transient;
 use ebb_store::resource_names::with_exact_ids;
 use ebb_store::{lock, not_found};
 
+pub use self::ahead::region_if_clear;
 pub(crate) use self::answer::{CheckAnswer, CheckNext};
 use crate::advice;
 use crate::buckets::read_once::ReadOnce;

@@ -1,4 +1,4 @@
-//! Adds to the first record of a dry run or a bound run: the effects of its deletes, what its plan allows, and which option would
+//! Adds to the first record of a run: the effects of its deletes, what its plan allows, and which option would
 //! delete what stays. An option is offered only if the first record with that option shows that it helps.
 
 use std::collections::BTreeMap;
@@ -47,7 +47,7 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     Ok(Some(plan))
 }
 
-/// Adds the effects of the deletes to the first record of a dry run or a bound run, and binds the run to its `plan`. A dry run
+/// Adds the effects of the deletes to the first record of a run, and binds the run to its `plan`. A dry run
 /// also learns which option would delete what stays. `doubtful` has the doubts that no option overrides.
 pub(crate) async fn note(
     at: Neighbourhood<'_>,
@@ -58,7 +58,7 @@ pub(crate) async fn note(
     doubtful: &Reasons,
     plan: Result<Option<RunRecord>>,
 ) -> Result<()> {
-    if !at.run.dry_run && at.run.plan.is_none() || record.absent || record.run_error.is_some() {
+    if record.absent || record.run_error.is_some() {
         return Ok(());
     }
     let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();

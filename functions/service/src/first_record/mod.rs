@@ -131,7 +131,7 @@ pub(crate) async fn make(
     // 7. The record says what the run may leave, and which log groups `deleteLogs` must not delete.
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &neighbours.log_groups).await?;
 
-    // 8. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
+    // 8. The record says what each delete does, also to those log groups. A bound run compares that with its plan.
     note_overridden_choices(&mut record, &findings.overridden);
     foresee::note(at, &mut record, &graph, files, &gone, &unanswered, earlier_runs.plan).await?;
     if at.run.dry_run {
