@@ -14,8 +14,7 @@ HERE = Path(__file__).resolve().parent
 FILE = HERE / "teardown.asl.json"
 # The loop leaves through the state "Segment ended", of which each machine has its own.
 LOOP = ("Plan", "Next step", "Check the resources", "Delete a wave", "Wait")
-# An error in one of these fails a segment, and the teardown catches that. In its own loop, it has to catch the error itself.
-UNCAUGHT = ("Plan", "Delete a wave")
+# A crash of a plan fails a segment, and the teardown catches that. In its own loop, it has to catch the crash itself.
 CATCH = {"ErrorEquals": ["States.ALL"], "ResultPath": "$.results", "Next": "Crashed"}
 
 
@@ -29,6 +28,7 @@ def text() -> str:
     """The text of teardown.asl.json."""
     teardown, segment = read("teardown.source.json"), read("segment.asl.json")
     for name in LOOP:
-        teardown["States"][name] = segment["States"][name] | ({"Catch": [CATCH]} if name in UNCAUGHT else {})
+        teardown["States"][name] = segment["States"][name]
+    teardown["States"]["Plan"]["Catch"] = [CATCH]
     teardown["Comment"] += " `make templates` writes this file from teardown.source.json and segment.asl.json."
     return re.sub(r'"#(\w+)"', r"${\1}", json.dumps(teardown, indent=2)) + "\n"

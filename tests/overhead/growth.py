@@ -16,10 +16,11 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e")]
+sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e"), str(HERE.parent / "console")]
 
 import stacks  # noqa: E402
 import trips  # noqa: E402
+from cloudwatch import Answer  # noqa: E402
 from pull_requests import processor_seconds  # noqa: E402
 
 from emulator import seed, until  # noqa: E402
@@ -95,6 +96,20 @@ def cases(at: trips.Installation, scale: int, past: str) -> Iterator[Case]:
     def page(name: str, shows: str, action: str, **fields: str) -> Case:
         return Case(f"page {name}", lambda: at.emulator.invoke("ebb-operator", {"action": action, **fields, "widgetContext": {}}), shows)
 
+    def press(event: dict[str, Any], **fields: str) -> str:
+        return at.emulator.invoke("ebb-operator", {**event, "widgetContext": {"forms": {"all": fields}}})
+
+    def button(name: str, shows: str, event: dict[str, Any], **fields: str) -> Case:
+        return Case(f"button {name}", lambda: press(event, **fields), shows)
+
+    def on(stack: str, action: str, **more: str) -> dict[str, Any]:
+        return {"action": action, "stack": stack, "region": REGION, **more}
+
+    def start_and_watch() -> str:
+        at.emulator.start(teardown_machine, {"stack": "Shop-pr-3", "confirm": "Shop-pr-3"})
+        return trips.run(at.ebb, "watch", "Shop-pr-3")
+
+    teardown_machine = past.rpartition(":")[0].replace(":execution:", ":stateMachine:")
     old = [f"Old-{number}" for number in range(SWEPT * scale)]
     yield page("Stacks", "Large", "stacks")
     yield page("Running", "Stuck-0", "running")
@@ -123,6 +138,13 @@ def cases(at: trips.Installation, scale: int, past: str) -> Iterator[Case]:
     for flags in ([], ["--undo"]):
         saving = ebb(" ".join(["save", *flags]), "Orders", "save", "Real-Data", "Orders", "--yes", *flags)
         yield replace(saving, quiet=QUIET_OF_SAVE)
+    yield button("Keep", "is kept until", on("Shop-pr-2", "keep"), days="7", who="Ana", why="load test")
+    yield button("Release", "Shop-pr-2", Answer(press({"action": "stacks"}, find="Shop-pr-2")).button("Release", "Shop-pr-2"))
+    yield replace(button("Save", "Orders", on("Shop-pr-4", "save", resource="Orders")), quiet=QUIET_OF_SAVE)
+    yield button("Tear down, its plan", "Shop-pr-2", on("Shop-pr-2", "askTeardown"))
+    yield button("Tear down", "has started", Answer(press(on("Shop-pr-2", "askTeardown"))).button("Tear down"), confirm="Shop-pr-2")
+    yield Case("ebb watch, running", start_and_watch, "Deleted")
+    yield ebb("doctor --teardown", "teardown", "doctor", "--teardown")
     yield ebb("unlock", "Shop-pr-1", "unlock", "Shop-pr-1", "--yes")
     yield ebb("destroy, large", "Large", "destroy", "Large", "--yes")
     yield ebb("destroy, several", old[-1], "destroy", *old, "--yes")

@@ -27,7 +27,7 @@ from beside_cdkd import DELAY_MS, STATE_VERSION, cdkd_destroy  # noqa: E402
 from emulator import Emulator, seed, until  # noqa: E402
 from emulator.seed import previews  # noqa: E402
 
-WITHOUT_LIMITS, WITH_LIMITS, CDKD_LOOP = "no limits", "limits", "cdkd loop"
+WITHOUT_LIMITS, WITH_LIMITS, ALL_AT_ONCE, CDKD_LOOP = "no limits", "limits", "30 at once", "cdkd loop"
 STATE = "its state"
 # With these calls, the emulator finds the rules for the events of executions.
 OF_THE_EMULATOR = ("ListRules", "ListTargetsByRule", "TestEventPattern")
@@ -132,8 +132,9 @@ def run(title: str, arguments: argparse.Namespace) -> tuple[Night, list[str]]:
             night = measure(account, True, lambda: cdkd_loop(account, shlex.split(os.environ["CDKD"])))
             # cdkd makes no check before it deletes, so the stacks that a person has changed may end in any way.
             return night, sorted(night.survivors.keys() - account.must_stay.keys())
-        outputs = emulator.deploy(arguments.checkout / "infra/template.yaml", {"MaxStacks": str(arguments.stacks)}, arguments.programs)
-        night = measure(account, title == WITH_LIMITS, lambda: sweep(account, outputs["SweepStateMachineArn"]))
+        parameters = {"MaxStacks": str(arguments.stacks)} | ({"SweepConcurrency": "30"} if title == ALL_AT_ONCE else {})
+        outputs = emulator.deploy(arguments.checkout / "infra/template.yaml", parameters, arguments.programs)
+        night = measure(account, title != WITHOUT_LIMITS, lambda: sweep(account, outputs["SweepStateMachineArn"]))
     return night, [stack.name for stack in account.stacks if night.survivors.get(stack.name) != account.must_stay.get(stack.name)]
 
 
@@ -170,7 +171,7 @@ def main() -> None:
     arguments = parser.parse_args()
     print(f"A night: {arguments.stacks} previews, {arguments.domains} custom domains, {DELAY_MS} ms for each call")
     nights, faults = {}, []
-    for title in (WITHOUT_LIMITS, WITH_LIMITS, *[CDKD_LOOP] * bool(os.environ.get("CDKD"))):
+    for title in (WITHOUT_LIMITS, WITH_LIMITS, ALL_AT_ONCE, *[CDKD_LOOP] * bool(os.environ.get("CDKD"))):
         night, wrong = run(title, arguments)
         nights[title] = night
         print(f"{title}: {night.seconds} s", flush=True)

@@ -74,7 +74,11 @@ pub enum Question {
     /// The [`Concurrency::proposal`] for an account that may run so many functions at once.
     Concurrency { limit: u32 },
     /// [`crate::schedule::Schedules`].
-    Schedules,
+    Schedules {
+        /// The names of the schedules that get their `problem`, which takes a forecast for each. `None` means all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        problems_for: Option<Vec<String>>,
+    },
     /// The [`crate::schedule::Starts`] of a schedule that is valid. It reads no state.
     CheckSchedule(Definition),
     /// [`crate::schedule::Preview`].

@@ -347,6 +347,17 @@ impl Functions {
     }
 }
 
+/// The run for which a function is called. The calls that open a run name only its execution.
+fn run_of(sim: &Sim, payload: &Value) -> Option<RunName> {
+    if matches!(payload["action"].as_str(), Some("open" | "resume")) {
+        let arn = payload["execution"].as_str()?;
+        let timestamp = sim.executions.with(arn, |execution| execution.started_at)?;
+        return Some(RunName { owner: parse_arn(arn).ok()?.owner(), timestamp });
+    }
+    let run = payload.get("run")?;
+    Some(RunName { owner: run.get("owner")?.as_str()?.to_owned(), timestamp: run.get("timestamp")?.as_u64()? })
+}
+
 /// Runs a function once.
 async fn deliver(sim: Arc<Sim>, function: usize, payload: Value, killed: Option<u32>) -> Result<Value, Fault> {
     let (functions, name) = (sim.functions(), NAMES[function]);
@@ -355,9 +366,7 @@ async fn deliver(sim: Arc<Sim>, function: usize, payload: Value, killed: Option<
         *invocations += 1;
         *invocations
     };
-    let run = payload.get("run").and_then(|run| {
-        Some(RunName { owner: run.get("owner")?.as_str()?.to_owned(), timestamp: run.get("timestamp")?.as_u64()? })
-    });
+    let run = run_of(&sim, &payload);
     sim.count(match payload["action"].as_str() {
         Some("open") => "openings",
         Some("plan") => "plans",

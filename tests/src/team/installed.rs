@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use ebb_api::query::Installation;
-use ebb_model::{Execution, Executions, Result, RunResult};
+use ebb_model::{Execution, Result, RunResult};
 use ebb_runtime::machines::{ListedExecution, Machine, Machines};
 use ebb_service::overview::OverviewDeps;
 use ebb_testing::ACCOUNT;

@@ -5,8 +5,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use ebb_api::payload::{
-    DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, OpenAnswer, OpenRequest, PlanAnswer, PlanNext, PlanRequest,
-    PlannerRequest,
+    DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, OpenAnswer, OpenRequest, PlanNext, PlanRequest, PlannerRequest,
 };
 use ebb_engine::{Guardrails, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
 use ebb_model::aws::Services;

@@ -95,12 +95,18 @@ pub(crate) async fn schedule(command: &ScheduleCommand, app: &App, screen: &Scre
 
 /// Asks the installation for the schedules that start it.
 pub(crate) async fn all(app: &App) -> Result<Schedules> {
-    app.ask(&Question::Schedules).await
+    app.ask(&Question::Schedules { problems_for: None }).await
+}
+
+/// Like [`all`], but only the schedules with these names are checked for problems.
+async fn with_problems_for(names: Vec<String>, app: &App) -> Result<Schedules> {
+    app.ask(&Question::Schedules { problems_for: Some(names) }).await
 }
 
 /// The schedule that the list shows under `name`. The group can be left out if that means only one.
 async fn find(name: &str, app: &App) -> Result<ListedSchedule> {
-    let mut found = all(app).await?.schedules;
+    let without_group = name.rsplit('/').next().unwrap_or(name);
+    let mut found = with_problems_for(vec![without_group.to_owned()], app).await?.schedules;
     found.retain(|one| one.name == name || format!("{}/{}", one.group, one.name) == name);
     if found.iter().any(|one| one.group == app.name) {
         found.retain(|one| one.group == app.name);

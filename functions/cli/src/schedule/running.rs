@@ -5,7 +5,7 @@ use ebb_model::text::sentence;
 use ebb_render::schedule::command_to_stop;
 use serde_json::{Value, json};
 
-use super::all;
+use super::with_problems_for;
 use crate::advice::{self, NextCommand};
 use crate::app::App;
 use crate::clock;
@@ -20,7 +20,7 @@ pub(super) fn sweep_name(schedule: &ListedSchedule) -> &str {
 /// Prints the running sweeps of this `name`, and adds them to `json`. It asks after the change, so that a sweep counts that has
 /// started just before it.
 pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, screen: &Screen) {
-    let Ok(Schedules { sweeps: Some(mut sweeps), .. }) = all(app).await else {
+    let Ok(Schedules { sweeps: Some(mut sweeps), .. }) = with_problems_for(Vec::new(), app).await else {
         screen.warn("Ebb cannot tell whether a sweep of it still runs: `ebb history` shows that, and `ebb stop` stops one");
         return;
     };

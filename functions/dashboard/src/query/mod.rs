@@ -103,7 +103,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
         Question::Report { place, of } => json!(report::page(&place, &of, deps).await?),
         Question::History { filter, after } => json!(history::page(&filter, after.as_ref(), Reach::AllAccounts, deps).await?),
         Question::Concurrency { limit } => json!(installation.concurrency.proposal(limit)),
-        Question::Schedules => json!(schedule::list(deps).await?),
+        Question::Schedules { problems_for } => json!(schedule::list(problems_for.as_deref(), deps).await?),
         Question::CheckSchedule(definition) => json!(schedule::check(&definition, deps)?),
         Question::PreviewSchedule(definition) => json!(schedule::preview(&definition, deps).await?),
         Question::RoleRights { place } => json!(role_advice(&place, deps).await?),

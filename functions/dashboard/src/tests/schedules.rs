@@ -90,15 +90,19 @@ async fn a_schedule_that_deletes_nothing_says_why() {
 async fn the_stacks_of_a_sweep_that_chooses_too_many_need_attention() {
     let mut fixture = with_stacks(&["Shop", "Shed", "Web"]);
     fixture.schedule([nightly(&sweep(json!({"names": ["S*"]})))]);
-    assert_eq!(ebb_service::schedule::list(&fixture.deps).await.unwrap().schedules[0].problem, None);
+    assert_eq!(ebb_service::schedule::list(None, &fixture.deps).await.unwrap().schedules[0].problem, None);
     set(&mut fixture, "EBB_MAX_STACKS", "1");
     let (shop, web) = (row(&fixture, "Shop").await, row(&fixture, "Web").await);
     assert!(shop.contains("Cannot be swept") && shop.contains("See the note above"), "{shop}");
     let all = page(&fixture).await;
     assert!(all.matches("at most 1 are allowed").count() == 1 && all.contains("set --total-limit"), "{all}");
     assert!(web.contains("No schedule deletes it"), "{web}");
-    let listed = ebb_service::schedule::list(&fixture.deps).await.unwrap();
+    let listed = ebb_service::schedule::list(None, &fixture.deps).await.unwrap();
     assert!(listed.schedules[0].problem.as_ref().is_some_and(|problem| problem.contains("MaxStacks")), "{listed:?}");
+    for (name, is_checked) in [(listed.schedules[0].name.as_str(), true), ("other", false)] {
+        let listed = ebb_service::schedule::list(Some(&[name.to_owned()]), &fixture.deps).await.unwrap();
+        assert_eq!(listed.schedules[0].problem.is_some(), is_checked);
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -110,7 +114,7 @@ async fn each_of_many_schedules_keeps_its_place_and_its_own_problem() {
         StoredSchedule { name: format!("s{n}"), enabled: n > 0, ..nightly(&sweep(select)) }
     };
     fixture.schedule([0, 1, 2, 3, 4, 5, 6, 7].map(schedule));
-    let listed = list(&fixture.deps).await.unwrap().schedules;
+    let listed = list(None, &fixture.deps).await.unwrap().schedules;
     assert_eq!(Vec::from_iter(listed.iter().map(|one| one.name.as_str())), ["s0", "s1", "s2", "s3", "s4", "s5", "s6", "s7"]);
     assert_eq!(Vec::from_iter(listed.iter().filter(|one| one.problem.is_some()).map(|one| one.name.as_str())), ["s3", "s6"]);
 }
@@ -206,7 +210,7 @@ async fn a_wrong_schedule_is_refused_with_its_cause() {
 async fn the_list_of_schedules_names_the_one_that_will_be_refused() {
     let fixture = Fixture::new();
     fixture.schedule([nightly(&sweep(json!({"names": ["*"]}))), nightly(&json!({"stack": "Shop"}))]);
-    let listed = list(&fixture.deps).await.unwrap().schedules;
+    let listed = list(None, &fixture.deps).await.unwrap().schedules;
     assert_eq!((listed[0].next_start, &listed[0].problem), (Some(T + 8 * HOUR + 29 * 60_000), &None));
     assert!(listed[1].problem.as_ref().unwrap().contains("confirm"), "{listed:?}");
 }

@@ -237,7 +237,7 @@ async fn a_run_waits_without_a_lock_while_the_installation_is_paused_or_the_buck
     fixture.restart(&[("EBB_PAUSED", "true")]);
     assert_eq!((resumed(&fixture).await, fixture.object(LOCK)), (OpenAnswer::waiting(run.clone(), 120), None));
     fixture.cold();
-    fixture.fail(format!("GET {STATE}"), 1, BucketErrorKind::Transient);
+    fixture.fail(format!("GET {STATE}"), 1, BucketErrorKind::Unavailable);
     assert_eq!(Box::pin(resume(&request(), &fixture.deps)).await.unwrap_err().name, "Error");
     assert_eq!(resumed(&fixture).await, OpenAnswer::unplanned(run));
 }

@@ -25,33 +25,35 @@ use crate::overview::OverviewDeps;
 const FORECASTS_AT_ONCE: usize = 4;
 const INCOMPLETE: &str = "this account has too many schedules to look at all, so one that Ebb did not make may be missing";
 
-/// The schedules, each with the reason why its next start would be refused. It counts the stacks of Ebb's own account.
-pub async fn list(deps: &OverviewDeps) -> Result<Schedules> {
-    let found = find(deps).await?;
+/// The schedules, each with the reason why its next start would be refused. It counts the stacks of Ebb's own account. With
+/// `problems_for`, only the schedules with these names get that reason.
+pub async fn list(problems_for: Option<&[String]>, deps: &OverviewDeps) -> Result<Schedules> {
+    let (found, running) = tokio::join!(find(deps), crate::list::announced::sweeps(deps));
+    let found = found?;
     let mut waiting = found.schedules.into_iter();
     let mut schedules: Vec<ListedSchedule> = Vec::new();
     // The first forecast reads the states into the index. Forecasts that run beside it would read them again.
     for stored in waiting.by_ref() {
-        let schedule = listed(stored, deps).await;
+        let schedule = listed(stored, problems_for, deps).await;
         let has_forecast = schedule.next_start.is_some();
         schedules.push(schedule);
         if has_forecast {
             break;
         }
     }
-    let others: Vec<_> = waiting.map(|stored| listed(stored, deps)).collect();
+    let others: Vec<_> = waiting.map(|stored| listed(stored, problems_for, deps)).collect();
     schedules.extend(stream::iter(others).buffered(FORECASTS_AT_ONCE).collect::<Vec<_>>().await);
-    let (running, now) = (crate::list::announced::sweeps(deps).await.ok(), deps.services.clock.now());
-    let sweeps = running.map(|sweeps| sweeps.iter().map(|sweep| running_sweep(sweep, now)).collect());
+    let now = deps.services.clock.now();
+    let sweeps = running.ok().map(|sweeps| sweeps.iter().map(|sweep| running_sweep(sweep, now)).collect());
     Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect(), sweeps })
 }
 
 /// Returns the schedule with its next start, and with the reason why that would be refused.
-async fn listed(stored: StoredSchedule, deps: &OverviewDeps) -> ListedSchedule {
+async fn listed(stored: StoredSchedule, problems_for: Option<&[String]>, deps: &OverviewDeps) -> ListedSchedule {
     let next = next_start(&stored, deps.services.clock.now());
     let problem = match &next {
-        Ok(Some(at)) => refusal(*at, &stored, deps).await.err(),
-        Ok(None) => None,
+        Ok(Some(at)) if problems_for.is_none_or(|names| names.contains(&stored.name)) => refusal(*at, &stored, deps).await.err(),
+        Ok(_) => None,
         Err(unreadable) => Some(unreadable.clone()),
     };
     let StoredSchedule { name, group, definition, enabled, .. } = stored;

@@ -123,11 +123,12 @@ pub(crate) async fn examine(
     deps: &PlannerDeps,
 ) -> Result<Examined> {
     let location = location_of(sweep, n)?;
-    let earlier = earlier::read(sweep, n, bucket, &*deps.services.clock).await?;
+    let earlier = earlier::read(sweep, n, bucket, &*deps.services.clock);
     if sweep.is_of_leftovers() {
-        return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, purpose, deps)).await;
+        return Box::pin(super::leftovers::select(sweep, n, found, &earlier.await?, bucket, purpose, deps)).await;
     }
-    let LocationListing { keys, runs, states, mut locked } = listing(bucket, &location.prefix, deps).await?;
+    let (earlier, listed) = tokio::join!(earlier, listing(bucket, &location.prefix, deps));
+    let (earlier, LocationListing { keys, runs, states, mut locked }) = (earlier?, listed?);
     let mut trees = trees_of(states, location.select.due_tag.as_deref(), deps.guardrails.schemas);
     let place = run_of(sweep, location, found, "", "");
     let pushes = PushReader { at: deps.neighbourhood(bucket, &place), select: &location.select, files: &runs };

@@ -49,11 +49,13 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &PlannerDeps) -> Resu
     if !sweep.dry_run {
         super::leftovers::renew_stuck(sweep, &mut outcome, bucket).await?;
     }
+    let for_later_sweeps = retry_transient(clock, || earlier::write(sweep, &outcome, bucket, clock));
+    let (stored, reported) = join(for_later_sweeps, write_reports(sweep, &outcome, bucket, deps)).await;
     // Without its plan, a later sweep that names this one deletes nothing here. Without the failures, it has another order.
-    if let Err(run_error) = retry_transient(clock, || earlier::write(sweep, &outcome, bucket, clock)).await {
+    if let Err(run_error) = stored {
         tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, cause = %run_error.message, "plan or failures not written");
     }
-    Ok(LocationOutcome { reported: write_reports(sweep, &outcome, bucket, deps).await, ..outcome })
+    Ok(LocationOutcome { reported, ..outcome })
 }
 
 /// Deletes the hints that the sweep's checks have shared in the location, and only logs a failure. Hints that stay are deleted
@@ -90,12 +92,13 @@ async fn write_reports(sweep: &Sweep, outcome: &LocationOutcome, bucket: &dyn Bu
         Put { content_type: "text/html; charset=utf-8", ..Put::json(sweep_page_with(&report, deps.services.defaults.as_ref())) };
     let json = json!(report);
     let files = [(sweep.report_key(location), Put::json(json.to_string())), (sweep.report_page_key(location), page)];
-    for (key, file) in files {
+    let write = |(key, file): (String, Put)| async move {
         let put = || async { bucket.put(&key, file.clone(), When::Always).await.map_err(RunError::from) };
-        if let Err(run_error) = retry_transient(&*deps.services.clock, put).await {
-            tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "report not written");
-            return false;
-        }
+        retry_transient(&*deps.services.clock, put).await
+    };
+    let written = try_at_once(files.map(write)).await;
+    if let Err(run_error) = &written {
+        tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "report not written");
     }
-    true
+    written.is_ok()
 }

@@ -191,18 +191,21 @@ async fn check_unchanged(
     let clock = &*deps.services.clock;
     let mut trimmed = BTreeMap::new();
     let root = StackKey::new(prefix, &row.stack, &row.region);
-    retry_transient(clock, || check_kept(bucket, clock, &root)).await?;
-    for (state, then) in &row.written {
-        let key = StackKey::new(prefix, state, &row.region);
-        match retry_transient(clock, || state_file::read_accepting(bucket, &key, deps.guardrails.schemas)).await {
-            Ok(None) => {}
-            Ok(Some(file)) if row.is_trimmed_by(sweep, file.before_teardown.as_ref().map(|deployment| deployment.at)) => {
-                trimmed.insert(state.clone(), file.doc.last_modified());
+    let unchanged = async {
+        for (state, then) in &row.written {
+            let key = StackKey::new(prefix, state, &row.region);
+            match retry_transient(clock, || state_file::read_accepting(bucket, &key, deps.guardrails.schemas)).await {
+                Ok(None) => {}
+                Ok(Some(file)) if row.is_trimmed_by(sweep, file.before_teardown.as_ref().map(|deployment| deployment.at)) => {
+                    trimmed.insert(state.clone(), file.doc.last_modified());
+                }
+                Ok(Some(file)) => row.unchanged(state, file.doc.last_modified())?,
+                Err(run_error) if *state != row.stack && then.is_none() && is_invalid_state(run_error.run_result) => {}
+                Err(run_error) => return Err(run_error),
             }
-            Ok(Some(file)) => row.unchanged(state, file.doc.last_modified())?,
-            Err(run_error) if *state != row.stack && then.is_none() && is_invalid_state(run_error.run_result) => {}
-            Err(run_error) => return Err(run_error),
         }
-    }
-    Ok(trimmed)
+        Ok(trimmed)
+    };
+    let (kept, unchanged) = tokio::join!(retry_transient(clock, || check_kept(bucket, clock, &root)), unchanged);
+    kept.and(unchanged)
 }

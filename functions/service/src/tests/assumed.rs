@@ -120,6 +120,6 @@ async fn a_plan_that_does_not_exist_refuses_the_dry_run() {
     let fixture = Fixture::new();
     deploy(&fixture, "Data", data());
     let input = json!({"stack": "Data", "dryRun": true, "afterPlans": ["us-east-1/Api/20260815T093012123Z-1a2b3c4d"]});
-    let answer = json!(fixture.check(input).await).to_string();
+    let answer = fixture.check(input).await.fail.cause.unwrap();
     assert!(answer.contains("PlanNotValid") && answer.contains("Make a new dry run of that stack"), "{answer}");
 }

@@ -117,7 +117,7 @@ async fn refused(fixture: &Fixture, mut request: Value) -> Option<Refusal> {
     if answer.next == CheckNext::Lock {
         return None;
     }
-    let cause: Value = serde_json::from_str(json!(answer)["cause"].as_str().unwrap()).unwrap();
+    let cause: Value = serde_json::from_str(&answer.fail.cause.unwrap()).unwrap();
     Some(serde_json::from_value(cause["refusal"].clone()).unwrap_or_else(|_| panic!("{cause}")))
 }
 

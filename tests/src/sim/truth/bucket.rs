@@ -123,8 +123,7 @@ impl Truth {
                 (Some(before), Some(after)) => before.name() == after.name(),
                 // Released by its run, or taken over after its lease ended.
                 (Some(before), None) => {
-                    actor.run.as_ref() == Some(&before.name())
-                        || (actor.name == "lock-keeper" && before.expires_at <= now + 1_000)
+                    actor.run.as_ref() == Some(&before.name()) || (actor.name == "planner" && before.expires_at <= now + 1_000)
                 }
             };
             sim.check(Invariant::Neighbour, harmless, || {

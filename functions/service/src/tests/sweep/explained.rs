@@ -1,6 +1,5 @@
 //! A stack that meets the conditions and stays makes a sweep `Partial`, unless someone has decided that it stays.
 
-use ebb_api::payload::PlannerRequest;
 use ebb_engine::keeps::Kept;
 use ebb_model::BucketErrorKind;
 use serde_json::{Value, json};
@@ -8,7 +7,6 @@ use serde_json::{Value, json};
 use super::night::{DAY, bucket, clean, importing, night, put, stack, topic, with};
 use super::{authorize, check, key, read, request, select};
 use crate::check::{CheckAnswer, CheckNext};
-use crate::handlers::planner::handle;
 use crate::testing::{Fixture, T};
 
 fn all() -> Value {
