@@ -176,8 +176,9 @@ class App:
         return [line for function in FUNCTIONS for line in self.emulator.logs(function)]
 
     def changes(self, since: int) -> list[dict[str, Any]]:
-        """The calls of the functions that changed something outside the state bucket."""
-        return [e for e in self.emulator.journal(agent="rust", since=since) if e["parameters"].get("Bucket") != STATE_BUCKET]
+        """The calls of the functions that changed something outside the state bucket, other than the start of a keeper."""
+        calls = [e for e in self.emulator.journal(agent="rust", since=since) if e["parameters"].get("Bucket") != STATE_BUCKET]
+        return [e for e in calls if e["parameters"].get("stateMachineArn") != self.outputs["KeeperStateMachineArn"]]
 
 
 def error(found: dict[str, Any]) -> tuple[str, str]:

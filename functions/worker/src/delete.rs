@@ -84,14 +84,18 @@ impl Job<'_> {
         let own_contents = inventory.allowed_contents(&row, task.own_contents).await.map_err(|error| self.unavailable(&error))?;
         let subject = Subject { provider: &*provider, resource: &resource, ctx: self.context(&inventory, own_contents) };
 
-        let ended = match task.owner {
-            Some(OwnerQuestion::Only) => match self.check_protect_tag(subject).await {
-                Ok(()) => Some(preflight_result(self.blank(), &resource, Preflight::Clear)),
-                Err(stop) => Some(*stop),
-            },
-            _ => self.check_resource(subject, &row, &bucket).await.err().map(|result| *result),
+        let (ended, owner) = match &task.stack_question {
+            // This question is for the other resources as well, which can be deleted even if this check never gets an answer.
+            Some(question) => {
+                let owner = with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask_about_stack(subject, question)));
+                tokio::join!(Box::pin(self.check(subject, &row, &bucket)), owner)
+            }
+            None => {
+                let ended = Box::pin(self.check(subject, &row, &bucket)).await;
+                let owner = self.ask_for_owner(subject, &row, ended.as_ref()).await;
+                (ended, owner)
+            }
         };
-        let owner = self.ask_for_owner(subject, &row, ended.as_ref()).await;
         let result = match (owner.stop, ended) {
             // A doubt lets the rest of the stack go, so it must not hide a refusal such as that of a protect tag.
             (Some(Preflight::Refuses { reason: Code::Retained, .. }), Some(ended)) if is_refusal(&ended) => ended,
@@ -111,14 +115,29 @@ impl Job<'_> {
         Ok(TaskResult { owner_doubt: owner.doubt, owned: owner.owned, ..result })
     }
 
+    /// Makes the task's checks, other than CloudFormation's. Returns its result if they end it.
+    async fn check(&self, subject: Subject<'_>, row: &Row, bucket: &Arc<dyn Bucket>) -> Option<TaskResult> {
+        match self.task.owner {
+            Some(OwnerQuestion::Only) => match self.check_protect_tag(subject).await {
+                Ok(()) => Some(preflight_result(self.blank(), subject.resource, Preflight::Clear)),
+                Err(stop) => Some(*stop),
+            },
+            _ => self.check_resource(subject, row, bucket).await.err().map(|result| *result),
+        }
+    }
+
     /// Asks the resource's own service for all that can stop the delete.
     async fn check_resource(&self, subject: Subject<'_>, row: &Row, bucket: &Arc<dyn Bucket>) -> Attempt<()> {
         let Job { task, key, deps, .. } = *self;
         let checks = async {
             self.check_leftover(subject, row, &**bucket).await?;
-            self.check_protect_tag(subject).await?;
-            self.check_age_of_objects(subject).await?;
-            self.check_guards_and_blockers(subject).await
+            // All of these only read, so they run side by side. The first of them that ends the task decides.
+            let (tag, age, guards) = tokio::join!(
+                Box::pin(self.check_protect_tag(subject)),
+                Box::pin(self.check_age_of_objects(subject)),
+                Box::pin(self.check_guards_and_blockers(subject)),
+            );
+            tag.and(age).and(guards)
         };
         let Err(result) = checks.await else { return Ok(()) };
         if task.asks_for_key_use && result.outcome == TaskOutcome::Checked(Preflight::Clear) {
@@ -134,10 +153,6 @@ impl Job<'_> {
     async fn ask_for_owner(&self, subject: Subject<'_>, row: &Row, ended: Option<&TaskResult>) -> cloudformation::Answer {
         let outcome = ended.map(|ended| &ended.outcome);
         let matters = matches!(outcome, None | Some(TaskOutcome::Checked(Preflight::Clear | Preflight::Refuses { .. })));
-        // This question is for the other resources as well, which can be deleted even if this check never gets an answer.
-        if let Some(question) = &self.task.stack_question {
-            return with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask_about_stack(subject, question))).await;
-        }
         if self.task.owner.is_none() || !matters {
             return cloudformation::Answer::default();
         }

@@ -277,7 +277,7 @@ impl Functions {
             self.sent.lock().unwrap_or_else(PoisonError::into_inner).push((function, payload.clone()));
         }
         let (answer, receiver) = oneshot::channel();
-        let delivery = self.delivery(sim);
+        let delivery = if needs_segment(sim, &payload) { Delivery::ReplyLost(None) } else { self.delivery(sim) };
         let sim = sim.clone();
         tokio::spawn(async move {
             let result = match delivery {
@@ -345,6 +345,15 @@ impl Functions {
             Delivery::Normal
         }
     }
+}
+
+/// Whether it is the first call of a teardown whose scenario is about its segment. A small teardown has a segment only if the answer
+/// to that call is lost.
+fn needs_segment(sim: &Sim, payload: &Value) -> bool {
+    let is_about_segment = |(_, intervention): &(u64, Intervention)| {
+        matches!(intervention, Intervention::StopSegment | Intervention::Stop { segment_too: false })
+    };
+    payload["action"] == "open" && payload["retry"] == 0 && sim.scenario.interventions.iter().any(is_about_segment)
 }
 
 /// The run for which a function is called. The calls that open a run name only its execution.

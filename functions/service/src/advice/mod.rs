@@ -19,7 +19,7 @@ use ebb_model::{Result, Run, RunError, RunResult, text};
 use ebb_store::{at_once, regions_of};
 
 use crate::neighbours::Neighbourhood;
-use crate::survey::{Survey, survey_without, tree};
+use crate::survey::{Survey, for_refusals, survey_without, tree};
 
 /// Of how many stacks Ebb reads the neighbours at most.
 const MOST_STACKS: usize = 25;
@@ -29,7 +29,14 @@ const AT_ONCE: usize = 5;
 /// Surveys a run's stacks, or returns `None` if they have no state or no leftovers to work on. If it refuses the run, the refusal
 /// has only advice that helps.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
-    match survey_without(at, guardrails, region_given, &Gone::default()).await {
+    let gone = Gone::default();
+    // A teardown makes its plan from a second survey, under the lock.
+    let surveyed = if at.run.dry_run {
+        Box::pin(survey_without(at, guardrails, region_given, &gone)).await
+    } else {
+        Box::pin(for_refusals(at, guardrails, region_given, &gone)).await
+    };
+    match surveyed {
         Err(refusal) => Err(Box::pin(tried(at, refusal)).await),
         surveyed => surveyed,
     }

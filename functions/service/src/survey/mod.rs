@@ -100,6 +100,22 @@ pub(crate) async fn survey_without(
     region_given: bool,
     gone: &Gone,
 ) -> Result<Option<Survey>> {
+    let Some(mut survey) = Box::pin(for_refusals(at, guardrails, region_given, gone)).await? else { return Ok(None) };
+    if !at.run.is_of_leftovers() {
+        Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
+        survey.found.verdict.add_marked(&survey.marks);
+    }
+    Ok(Some(survey))
+}
+
+/// Like [`survey_without`], but it does not read which data other stacks have retained, because that refuses nothing. No plan can
+/// be made from its survey.
+pub(crate) async fn for_refusals(
+    at: Neighbourhood<'_>,
+    guardrails: &Guardrails,
+    region_given: bool,
+    gone: &Gone,
+) -> Result<Option<Survey>> {
     if at.run.is_of_leftovers() {
         return Box::pin(only_leftovers::survey(at, guardrails, gone)).await;
     }
@@ -109,8 +125,6 @@ pub(crate) async fn survey_without(
     let states = states?;
     survey.runs = runs_that_count(at.run, &states);
     survey.found = at.judge(&states, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
-    Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
-    survey.found.verdict.add_marked(&survey.marks);
     Ok(Some(survey))
 }
 

@@ -32,12 +32,14 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &PlannerDeps) -> Result<Wa
     let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, group.location)).await?;
     let key = sweep.group_key(group.location, group.group);
     let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
-    let (record, etag) = match within(FIRST_CALLS, read(&*bucket, sweep, &key, migrate::group)).await? {
+    let selection_key = sweep.selection_key(group.location);
+    let selection = async { if *step == 0 { read(&*bucket, sweep, &selection_key, migrate::selection).await } else { Ok(None) } };
+    let both = async { Ok(tokio::join!(read(&*bucket, sweep, &key, migrate::group), selection)) };
+    let (recorded, selection) = within(FIRST_CALLS, both).await?;
+    let (record, etag) = match recorded? {
         Some((record, etag)) => (record, Some(etag)),
         None if *step == 0 => {
-            let selection = sweep.selection_key(group.location);
-            let (selection, _) =
-                read(&*bucket, sweep, &selection, migrate::selection).await?.ok_or_else(|| lost("has no selection"))?;
+            let (selection, _) = selection?.ok_or_else(|| lost("has no selection"))?;
             (Group::begin(&selection, group.group), None)
         }
         None => return Err(lost("does not exist any more").into()),

@@ -57,6 +57,7 @@ async fn the_check_and_the_delete_stop_at_the_tag() {
         assert_eq!(end(&fixture).await, stopped(TaskOutcome::Skipped, Code::Guarded));
         for mode in [TaskMode::Check, TaskMode::CheckAndDelete] {
             fixture.request.task.mode = mode;
+            *fixture.provider.preflight.lock().unwrap() = Some(Ok(Preflight::Clear));
             let outcome = fixture.delete().await.outcome;
             assert!(matches!(outcome, TaskOutcome::Checked(Preflight::Refuses { reason: Code::Guarded, .. })), "{outcome:?}");
         }
