@@ -45,6 +45,20 @@ def test_a_deployment_that_a_stage_serves_goes_with_its_api_or_stays_on_a_foreig
     assert "never: goes with its API" in ebb("leftovers", "Guest").out
 
 
+def test_a_version_that_a_pipelines_alias_points_to_goes_with_its_function(app):
+    """Lambda's answer is that of https://github.com/karl-cardenas-coding/go-lambda-cleanup/issues/45."""
+    stack = seed.StackBuilder(app.emulator, "Aliased")
+    seed.role(stack, "Role")
+    seed.function(stack, "Handler", "Role")
+    functions, name = stack.client("lambda"), stack.physical("Handler")
+    version = functions.publish_version(FunctionName=name)
+    functions.create_alias(FunctionName=name, Name="build-17", FunctionVersion=version["Version"])
+    stack.add("Version", "AWS::Lambda::Version", version["FunctionArn"], {"FunctionName": name}, needs=["Handler"])
+    stack.write()
+    assert outcome(app.tear_down(stack.name)) == DELETED
+    assert name not in [function["FunctionName"] for function in functions.list_functions()["Functions"]]
+
+
 def imported(app, name, *, has_queue):
     """Today's `cdkd import` records the `Retain` of the table."""
     stack = seed.StackBuilder(app.emulator, name)

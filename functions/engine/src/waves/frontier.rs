@@ -294,7 +294,8 @@ pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) ->
     let waiting = waiting.filter(|(_, row)| !row.goes_with_target).map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n));
     // A resource that is blocked does not have the status `Waiting` any more.
     let is_settled = |&other: &usize| state.status(other).is_none_or(|status| status.is_settled());
-    let waiting = waiting.filter(|&n| graph.awaits(n).iter().all(is_settled));
+    let in_use = helpers::used_by_waiting_parts(state);
+    let waiting = waiting.filter(|&n| graph.awaits(n).iter().all(is_settled) && !in_use.contains(&n));
     waiting.filter(|n| graph.needed_by(*n).iter().all(|&by| blocking_states[by] != BlockingState::Open)).collect()
 }
 

@@ -7,8 +7,10 @@
 //!   `Custom::VpcRestrictDefaultSG`, whose security group AWS deletes with the VPC.
 //! - The version of a function has the policy `Retain`, but AWS deletes it with the function. It counts as retained only if the
 //!   function stays.
-//! - AWS refuses to delete a part because it is in use, as when a stage that no state records serves the deployment of a
-//!   REST API. The part counts as deleted when its whole is gone, and has failed if that stays.
+//! - AWS refuses to delete a part for a conflict that lasts, as when an alias that no state records points to the version of a
+//!   function. The part counts as deleted when its whole is gone, and has failed if that stays.
+
+use std::collections::BTreeSet;
 
 use ebb_catalog::helpers::Helper;
 use ebb_model::{Caution, Code, Millis, Reason, Remedy, Row, text};
@@ -20,6 +22,8 @@ use crate::{Graph, ResourceRecord, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
+/// How long the run retries the delete of a part after a conflict, if AWS also deletes that part with its whole.
+const LASTING: Millis = 30_000;
 
 /// Returns the resource with which `node` disappears, a helper's target or a part's parent, if the same stack records it. A
 /// nested stack could not wait for a resource of its parent.
@@ -104,18 +108,40 @@ pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResul
     true
 }
 
-/// Handles a part whose delete has failed because it is in use. Returns whether that is no failure yet, or none at all.
+/// Whether the error with this remedy is a conflict with something else, and neither a denial, a throttle nor a wait for AWS.
+fn is_conflict(remedy: Option<Remedy>) -> bool {
+    matches!(remedy, Some(Remedy::EndUse | Remedy::Lasted))
+}
+
+/// Returns the remedy of the error with which a delete has failed, or which it has retried for [`LASTING`].
+fn lasting_remedy(result: &TaskResult, now: Millis) -> Option<Remedy> {
+    match result.outcome {
+        TaskOutcome::Failed => result.remedy,
+        TaskOutcome::InProgress => {
+            let error = result.callback_context.as_ref()?.error.as_ref()?;
+            error.remedy.filter(|_| now.saturating_sub(error.since) >= LASTING)
+        }
+        TaskOutcome::Deleted | TaskOutcome::Skipped | TaskOutcome::Checked(_) => None,
+    }
+}
+
+/// Handles a part whose delete meets a lasting conflict. Returns whether that is no failure yet, or none at all.
 pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskResult) -> bool {
-    if result.outcome != TaskOutcome::Failed || result.remedy != Some(Remedy::EndUse) || is_helper(state.graph, part) {
+    let remedy = lasting_remedy(result, state.record.at);
+    if !is_conflict(remedy) || is_helper(state.graph, part) {
         return false;
     }
     let whole = target(state.graph, &state.links, part).and_then(|whole| state.row(whole));
     if whole.is_some_and(goes) {
         state.set(part, Status::Waiting);
         if let Some(row) = state.row_mut(part) {
-            row.goes_with_target = true;
+            (row.goes_with_target, row.remedy) = (true, remedy);
+            (row.last_error, row.callback_context.error) = (None, None);
         }
         return true;
+    }
+    if result.remedy != Some(Remedy::EndUse) {
+        return false;
     }
     // If the whole stays in the state, a later teardown deletes both.
     let whole_outlives_stack = whole.is_none_or(|whole| whole.is_retained() || whole.shared.is_some());
@@ -130,6 +156,35 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
     true
 }
 
+/// Returns the resources that have to wait, because a part that still exists may use them until its whole is gone. A stage, for
+/// example, holds the VPC link of a method that is already deleted. What a target waits for is never among them, so the run
+/// cannot wait for itself.
+pub(super) fn used_by_waiting_parts(state: &PlanState<'_>) -> BTreeSet<usize> {
+    let graph = state.graph;
+    let (mut parts, mut targets) = (Vec::new(), Vec::new());
+    for (node, row) in state.with_status(Status::Waiting).filter(|(_, row)| row.goes_with_target) {
+        targets.extend(target(graph, &state.links, node));
+        if is_conflict(row.remedy) && !is_helper(graph, node) {
+            parts.push(node);
+        }
+    }
+    if parts.is_empty() {
+        return BTreeSet::new();
+    }
+    &reached(parts, |node| graph.later(node)) - &reached(targets, |node| graph.earlier(node))
+}
+
+/// Returns these nodes, and all that `next` leads to from them.
+fn reached<I: Iterator<Item = usize>>(mut open: Vec<usize>, next: impl Fn(usize) -> I) -> BTreeSet<usize> {
+    let mut found = BTreeSet::new();
+    while let Some(node) = open.pop() {
+        if found.insert(node) {
+            open.extend(next(node));
+        }
+    }
+    found
+}
+
 /// Settles the resources whose targets are settled. Returns whether there was one.
 pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let waiting: Vec<usize> =
@@ -137,7 +192,7 @@ pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let mut has_settled = false;
     for helper in waiting {
         let (target, is_helper) = (target(state.graph, &state.links, helper), is_helper(state.graph, helper));
-        let is_in_use = !is_helper && state.row(helper).is_some_and(|row| row.remedy == Some(Remedy::EndUse));
+        let is_in_use = !is_helper && state.row(helper).is_some_and(|row| is_conflict(row.remedy));
         match target.and_then(|target| Some((target, state.status(target)?))) {
             Some((_, status)) if !status.is_settled() => continue,
             Some((target, Status::Deleted)) => {

@@ -1,7 +1,8 @@
 //! A part that AWS refuses to delete because it is in use. The error is that of
 //! <https://github.com/hashicorp/terraform-provider-aws/issues/19805>.
 
-use ebb_model::{Reason, Remedy};
+use ebb_model::provider::progress::PassingError;
+use ebb_model::{CallbackContext, Reason, Remedy};
 use serde_json::{Value, json};
 
 use super::{API, Bench};
@@ -61,4 +62,76 @@ fn another_part_of_a_foreign_whole_still_fails() {
     let mut bench = Bench::new(json!([["Deployment", "AWS::AppSync::DataSource", "orders", {"ApiId": "a1b2c3d4e5"}]]));
     assert_eq!(refuse(&mut bench, Remedy::EndUse), PlanNext::Finish);
     assert_eq!(bench.status("Deployment"), Status::Failed);
+}
+
+/// A function with a version that an alias outside the state points to. Lambda answers the version's delete as in
+/// <https://github.com/karl-cardenas-coding/go-lambda-cleanup/issues/45>.
+fn with_version() -> Bench {
+    let version = "arn:aws:lambda:us-east-1:111111111111:function:orders:1";
+    let mut bench = Bench::new(json!([
+        ["Function", "AWS::Lambda::Function", "orders"],
+        ["Version", "AWS::Lambda::Version", version, {"FunctionName": "orders"}, ["Function"]],
+    ]));
+    bench.plan_after_checks();
+    assert_eq!(bench.wave(), ["Version"]);
+    bench
+}
+
+fn conflict(bench: &Bench, outcome: TaskOutcome) -> TaskResult {
+    let message = "Unable to delete version because the following aliases reference it: [build-17]";
+    bench.result("Version", outcome).because(Reason::aws("ResourceConflictException"), message)
+}
+
+/// The result of a worker that has had this error for `seconds`, and would go on retrying.
+fn retried(bench: &Bench, seconds: u64, remedy: Remedy) -> TaskResult {
+    let (reason, since) = (Reason::aws("ResourceConflictException"), bench.record.at - seconds * 1000);
+    let error = PassingError { reason, since, in_use: false, remedy: Some(remedy), until: None };
+    let context = CallbackContext { error: Some(error), ..CallbackContext::default() };
+    TaskResult { callback_context: Some(context), ..conflict(bench, TaskOutcome::InProgress) }
+}
+
+#[test]
+fn any_conflict_that_has_lasted_lets_the_whole_go() {
+    for (outcome, expected) in [(TaskOutcome::Deleted, Status::Deleted), (TaskOutcome::Failed, Status::Failed)] {
+        for has_given_up in [true, false] {
+            let mut bench = with_version();
+            let given_up = TaskResult { remedy: Some(Remedy::Lasted), ..conflict(&bench, TaskOutcome::Failed) };
+            bench.plan(&[if has_given_up { given_up } else { retried(&bench, 30, Remedy::Lasted) }]);
+            assert_eq!(bench.wave(), ["Function"]);
+            assert_eq!(bench.plan(&bench.all(outcome.clone())), PlanNext::Finish);
+            assert_eq!(bench.status("Version"), expected);
+            assert_eq!(bench.code("Version"), (expected == Status::Failed).then_some("ResourceConflictException"));
+        }
+    }
+}
+
+#[test]
+fn a_short_conflict_and_an_error_that_passes_are_retried() {
+    for (seconds, remedy) in [(5, Remedy::Lasted), (300, Remedy::Wait(3_600_000))] {
+        let mut bench = with_version();
+        bench.plan(&[retried(&bench, seconds, remedy)]);
+        assert_ne!(bench.wave(), ["Function"]);
+        assert!(!bench.row("Version").goes_with_target);
+    }
+}
+
+/// A stage holds the VPC link of its methods: <https://github.com/hashicorp/terraform-provider-aws/issues/12195>
+#[test]
+fn what_it_has_used_is_deleted_after_its_whole() {
+    let mut part = deployment();
+    part.as_array_mut().unwrap().push(json!(["Api", "Method"]));
+    let mut bench = Bench::new(json!([
+        ["Api", API, "a1b2c3d4e5"],
+        ["Link", "AWS::ApiGateway::VpcLink", "l1nk00"],
+        ["Method", "AWS::ApiGateway::Method", "a1b2c3d4e5|r00t00|GET", {"RestApiId": "a1b2c3d4e5"}, ["Api", "Link"]],
+        part,
+    ]));
+    refuse(&mut bench, Remedy::EndUse);
+    let mut order = Vec::new();
+    while !bench.wave().is_empty() {
+        order.push(bench.wave());
+        bench.plan(&bench.all(TaskOutcome::Deleted));
+    }
+    assert_eq!(order[order.len() - 2..], [["Api"], ["Link"]]);
+    assert_eq!(bench.record.counts().left(), 0);
 }
