@@ -6605,6 +6605,7 @@ Resources:
           - lambda:GetEventSourceMapping
           - lambda:GetFunction
           - lambda:InvokeFunction
+          - lambda:ListEventSourceMappings
           - lambda:ListFunctions
           - lambda:RemovePermission
           - Fn::If:

@@ -4071,6 +4071,7 @@ Resources:
           - lambda:GetEventSourceMapping
           - lambda:GetFunction
           - lambda:InvokeFunction
+          - lambda:ListEventSourceMappings
           - lambda:ListFunctions
           - lambda:RemovePermission
           - Fn::If:

@@ -82,6 +82,7 @@ mod tests {
         "AWS::IoT::Policy",
         "AWS::Omics::",
         "AWS::RDS::DBInstance",
+        "AWS::Lambda::Function",
         "AWS::SageMaker::Domain",
         "AWS::SecurityLake::DataLake",
         "AWS::Synthetics::Canary",

@@ -32,7 +32,7 @@ const WITHOUT_A_CASE: &[(&str, &[&str])] = &[
         "the provider reads nothing, and AWS's error tells of the composite alarm",
         &["AWS::CloudWatch::Alarm", "AWS::CloudWatch::CompositeAlarm"],
     ),
-    ("no API lists the replicas of Lambda@Edge", &["AWS::Lambda::Function", "AWS::Lambda::Version"]),
+    ("no API lists the replicas of Lambda@Edge", &["AWS::Lambda::Version"]),
     ("AWS promotes the read replicas of a deleted instance", &["AWS::DocDB::DBInstance", "AWS::Neptune::DBInstance"]),
     ("nothing uses it; `doubts.rs` tests the check of a paused cluster", &["AWS::Redshift::Cluster"]),
 ];

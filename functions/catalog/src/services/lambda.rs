@@ -21,9 +21,11 @@ pub(super) const TYPES: &[Type] = &[
             "ec2:DescribeNetworkInterfaces",
             "lambda:DeleteFunction",
             "lambda:GetFunction",
+            "lambda:ListEventSourceMappings",
             "lambda:ListFunctions",
             "lambda:UpdateFunctionConfiguration",
         ])
+        .has_blockers()
         .duration(1, 3)
         .timeout(12 * HOUR)
         .variant("VpcConfig", None, 4 * MINUTE, 25 * MINUTE, 30 * MINUTE)

@@ -201,7 +201,7 @@ functions! {
         "AWS::Lambda::Alias" => delete(lambda::parts::alias);
         "AWS::Lambda::EventInvokeConfig" => delete(lambda::parts::event_invoke_config);
         "AWS::Lambda::EventSourceMapping" => delete(lambda::parts::event_source_mapping);
-        "AWS::Lambda::Function" => delete(lambda::function::delete);
+        "AWS::Lambda::Function" => delete(lambda::function::delete) blockers(lambda::mappings::left_behind);
         "AWS::Lambda::LayerVersion" => delete(lambda::parts::layer_version);
         "AWS::Lambda::Permission" => delete(lambda::parts::permission);
         "AWS::Lambda::Url" => delete(lambda::parts::url);

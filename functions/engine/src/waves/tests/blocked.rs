@@ -243,13 +243,13 @@ fn an_empty_run_finishes_at_once() {
 /// For example a target role that trusts the planner, but not the worker any more.
 #[test]
 fn a_delete_whose_worker_cannot_use_its_role_fails_after_ten_minutes() {
-    let mut bench = Bench::new(json!([["Function", "AWS::Lambda::Function"]]));
+    let mut bench = Bench::new(json!([["Queue", QUEUE]]));
     while bench.record.answer.next != PlanNext::Finish {
         let results = bench.all(TaskOutcome::InProgress).into_iter();
         let results: Vec<_> = results.map(|result| result.because(Code::Unavailable, "AccessDenied")).collect();
         bench.plan(&results);
         bench.now += 1_000 * bench.seconds().max(1);
     }
-    assert_eq!((bench.status("Function"), bench.message("Function")), (Status::Failed, "for 10 minutes: AccessDenied"));
+    assert_eq!((bench.status("Queue"), bench.message("Queue")), (Status::Failed, "for 10 minutes: AccessDenied"));
     assert!((600_000..900_000).contains(&(bench.now - T)), "{}", bench.now - T);
 }

@@ -3,6 +3,7 @@
 
 pub(crate) mod function;
 mod interfaces;
+pub(crate) mod mappings;
 mod name;
 pub(super) mod parts;
 #[cfg(test)]

@@ -344,3 +344,16 @@ async fn a_mapping_whose_delete_was_accepted_is_polled() {
     bench.pass(3600);
     in_progress_for(bench.delete(&deleting()).await, 5);
 }
+
+/// The answer has the members of `ListEventSourceMappings` in Lambda's API reference.
+#[tokio::test]
+async fn a_mapping_that_no_state_records_is_left_behind() {
+    let mut bench = Bench::new("AWS::Lambda::Function", "orders", json!({}));
+    bench.inventory.add("AWS::Lambda::EventSourceMapping", "own", ebb_model::provider::blockers::Course::Goes);
+    let mappings = [("own", "Enabled"), ("by-hand", "Enabled"), ("ending", "Deleting")]
+        .map(|(id, state)| json!({"UUID": id, "State": state, "FunctionArn": ARN}));
+    let answer = json!({"EventSourceMappings": mappings}).to_string();
+    let checked = bench.check(&Script::new().on(&["GET", "event-source-mappings", "FunctionName=orders"], 200, &answer)).await;
+    assert_eq!(checked.preflight, ebb_model::Preflight::Clear);
+    assert_eq!(Vec::from_iter(checked.blockers.staying(true).map(|(identity, _)| &*identity.physical_id)), ["by-hand"]);
+}

@@ -21,6 +21,7 @@ async fn fails(bench: &mut Bench, code: &str, message: &str) -> Result<Progress,
         "AWS::EC2::Subnet" => Script::new().on(&["DescribeNetworkInterfaces"], 200, "<DescribeNetworkInterfacesResponse/>"),
         "AWS::AutoScaling::AutoScalingGroup" => Script::new().query(&[], "DescribeAutoScalingGroups", ""),
         "AWS::ApiGateway::Stage" => Script::new().json(&["GET", "/domainnames"], 200, json!({})),
+        "AWS::Lambda::Function" => Script::new().json(&["GET", "/event-source-mappings"], 200, json!({})),
         _ => Script::new(),
     };
     bench.next(script.json(&["DeleteResource "], 200, failed(code, message))).await
