@@ -23,7 +23,7 @@ class Answer(HTMLParser):
         if tag == "cwdb-action":
             self._action = dict(attrs)
         self._hidden = tag == "style"
-        if tag in ("a", "p", "div", "li", "td", "tr", "b", "h2", "h3", "label"):
+        if tag in ("a", "button", "p", "div", "li", "td", "tr", "b", "h2", "h3", "label"):
             self.text += " "
 
     def handle_data(self, data: str) -> None:

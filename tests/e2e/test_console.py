@@ -157,7 +157,7 @@ def test_a_viewer_can_only_look() -> None:
         viewer, operator = person("viewer"), person("operator")
         keep = {"action": "keep", "stack": "Shop", "region": REGION, "widgetContext": {"forms": {"all": {"days": "7", "who": "Ana", "why": "x"}}}}
         shop = {"stack": "Shop", "region": REGION}
-        assert ">Shop</a>" in invoke(viewer, "console", {"action": "stacks"})
+        assert ">Shop</button>" in invoke(viewer, "console", {"action": "stacks"})
         assert "What is in it" in invoke(viewer, "console", {"action": "showStack", **shop})
         assert "this function only shows" in invoke(viewer, "console", keep)
         forbidden: list[Callable[[], Any]] = [

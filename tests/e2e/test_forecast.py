@@ -49,7 +49,7 @@ def test_a_short_keep_gets_a_warning_and_the_history_names_a_removed_schedule(ap
     deploy(app, "Preview-1210")
     assert ebb("schedule", "add", "previews", "Preview-*", "--notice-hours", "100", "--when", "rate(1 day)", "--yes").code == 0
     app.emulator.fire_schedule("previews", "ebb")
-    until(lambda: "announced by the sweep previews" in ebb("list", "1210").out)
+    until(lambda: "chosen by the sweep previews" in ebb("list", "1210").out)
     short, long = (ebb("keep", "Preview-1210", "--for", length) for length in ("8h", "5d"))
     assert (short.code, long.code) == (0, 0)
     assert "The keep expires before" in short.out + short.err and "Warning" not in long.out + long.err

@@ -36,6 +36,8 @@ pub(crate) struct Contents {
     changed: Option<Millis>,
     /// The number of resources of each type, the most first.
     types: Vec<(String, usize)>,
+    /// How many resources can have data, whether a teardown deletes or retains them.
+    stores: usize,
     with_data: Vec<ListedResource>,
     retained: Vec<ListedResource>,
     /// Why Ebb only reads the stack.
@@ -96,6 +98,7 @@ impl Contents {
             owner: trees.iter().find(|tree| tree.stack == stack.stack && tree.region == stack.region).and_then(Tree::owner),
             changed: docs.iter().filter_map(|(_, doc)| doc.last_modified()).max(),
             types: types(&nodes),
+            stores: nodes.iter().filter(can_have_data).count(),
             with_contents: deleted
                 .iter()
                 .copied()
@@ -198,7 +201,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewD
     let facts = [
         Some((contents.resources().to_string(), if contents.resources() == 1 { "resource" } else { "resources" })),
         time,
-        Some((contents.with_data.len().to_string(), "can have data")),
+        Some((contents.stores.to_string(), "can have data")),
     ];
     Ok(html! {
         h2 { (stack.stack) }

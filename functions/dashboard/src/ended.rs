@@ -37,18 +37,15 @@ fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
         Some(outcome) if settled.is_none() => outcome.tone().class(),
         _ => "soft",
     };
-    let since = if run.outcome() == Some(Outcome::StaysOnPurpose) {
-        None
-    } else {
-        settled.map(|since| format!("; {}", since.in_words()))
-    };
+    let stays_on_purpose = run.outcome() == Some(Outcome::StaysOnPurpose);
+    let since = if stays_on_purpose { None } else { settled.map(|since| format!("; {}", since.in_words())) };
     html! {
         div.end {
             i.dot.(class) {}
             div.what {
                 b { (name) } " " span.small.soft { (place) }
                 div.(class) { (sentence(&(run.headline() + &since.unwrap_or_default()))) }
-                @if run.is_open() { (cause(&causes(&name, &run.left, run.message.as_deref().unwrap_or_default()))) }
+                @if run.is_open() || stays_on_purpose { (cause(&causes(&name, &run.left, run.message.as_deref().unwrap_or_default()))) }
                 @if let Some(by) = run.starter() { div.small.soft { "Started by " (by) } }
             }
             div.links {

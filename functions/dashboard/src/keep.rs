@@ -60,7 +60,8 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
 async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let key = location.key(stack);
-    let reply = keeps::write(&*location.bucket, &*deps.services.clock, &key, kept.clone(), UnreadKeep::Replace).await?;
+    let reply = keeps::write(&*location.bucket, &*deps.services.clock, &key, kept.clone(), UnreadKeep::Replace).await;
+    let reply = reply.map_err(|error| has_failed("the keep has failed, so Ebb may still delete the stack", &error))?;
     let message = widget.words(stack).reply_to_keep(&reply, &|at| widget.when(at));
     let done = match reply.answer.keeping {
         _ if reply.is_deleted => html! { (widget.message_about(stack, Tone::Note, &message)) (way_back(stack, widget)) },
@@ -97,6 +98,7 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
 /// Ends the stack's keep if it is still the one that the page has shown, which lasts `until` then, and renders the answer.
 pub(crate) async fn release(stack: &StackRef, until: Option<Millis>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
-    let released = keeps::release(&*location.bucket, &*deps.services.clock, &location.key(stack), Ending::Shown(until)).await?;
+    let released = keeps::release(&*location.bucket, &*deps.services.clock, &location.key(stack), Ending::Shown(until)).await;
+    let released = released.map_err(|error| has_failed("the release has failed, so the stack may still be kept", &error))?;
     Ok(widget.message_about(stack, Tone::Good, &widget.words(stack).released(&released, &|at| widget.when(at))))
 }

@@ -112,7 +112,9 @@ pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget
         entry.run_id == what.run_id && what.entry.as_ref().map_or(what.show.has(entry), |key| entry.key() == *key)
     };
     let saver = Saver { bucket: &*location.bucket, clock: &*deps.services.clock, ignored: &deps.guardrails.ignored_prefixes };
-    let answer = Box::pin(saver.dismiss(&location.key(&what.stack), is_meant)).await?;
+    let answer = Box::pin(saver.dismiss(&location.key(&what.stack), is_meant)).await;
+    let answer =
+        answer.map_err(|error| has_failed("the dismissal has failed, so a sweep may still delete these leftovers", &error))?;
     tracing::info!(stack = %what.stack.stack, region = %what.stack.region, "leftovers dismissed");
     Ok(html! {
         @for risk in &answer.risks {
@@ -137,6 +139,19 @@ pub(crate) async fn ask_to_delete(
     let options = wider.into_iter().find(|options| deps.guardrails.check_options(&stack.stack, options).is_ok()).unwrap_or(plain);
     let request = Request { options, ..Request::from(stack) };
     crate::teardown::plan_for(request, widget, deps).await
+}
+
+/// Renders a plan in which every leftover stays, without a button. It names the guardrail that forbids the missing options.
+pub(crate) fn nothing_to_delete(request: &Request, output: &RunOutput, deps: &OverviewDeps) -> Markup {
+    let widest = Options { delete_data: true, delete_retained: true, ..request.options.clone() };
+    html! {
+        h2 { "No leftover of " (request.stack) " would be deleted" }
+        div.card.note {
+            p { (said(&output.message)) }
+            @if let Err(forbidden) = deps.guardrails.check_options(&request.stack, &widest) { p { (said(&forbidden.message)) } }
+        }
+        (effects_page(&output.effects, &request.stack))
+    }
 }
 
 /// What that dry run has found, with the form that starts the run.

@@ -10,4 +10,4 @@ pub(crate) use ebb_store::try_at_once;
 pub(crate) use maud::{Markup, html};
 
 pub(crate) use crate::action::{Action, Context};
-pub(crate) use crate::widget::{Display, Widget, left_resource, said};
+pub(crate) use crate::widget::{Display, Widget, has_failed, left_resource, said};

@@ -40,10 +40,8 @@ pub(crate) async fn save(stack: &StackRef, resource: &str, widget: &Widget<'_>, 
         resources: vec![resource.to_owned()],
         dry_run: false,
     };
-    let RetainAnswer { saving, .. } = match change::ask(&KeeperRequest::Retain(request), deps).await {
-        Ok(answer) => answer,
-        Err(error) => return Err(error.run_result.because(format!("{SAVING_HAS_FAILED}: {}", error.message))),
-    };
+    let answer = change::ask(&KeeperRequest::Retain(request), deps).await;
+    let RetainAnswer { saving, .. } = answer.map_err(|error| has_failed(SAVING_HAS_FAILED, &error))?;
     // The dashboard has buttons in place of the commands.
     let groups = SavingWords { ebb: &Ebb::default(), request: &Request::from(stack) }.for_saving(&saving);
     Ok(html! {

@@ -1,6 +1,6 @@
 //! The widget with the list of all stacks. It renders the view that `ebb list` shows, too.
 
-use ebb_api::list::{LastTeardown, ListedStack, Stacks};
+use ebb_api::list::{LastTeardown, ListedStack, OtherLock, Stacks};
 use ebb_api::saving::saved::SavedInStack;
 use ebb_model::{is_region, is_stack_name};
 use ebb_render::actions::RunToStop;
@@ -16,12 +16,14 @@ use crate::widget::{bar, cause};
 
 /// How many stacks the list has. The search field finds the others.
 const MAX_ROWS: usize = 300;
+/// How many locks stand above the list.
+const MAX_LOCKS: usize = 20;
 
 /// Renders the widget with the stacks that the tab and the search field choose, the most urgent first.
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let paused = html! { @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) } };
     let Some(site) = deps.location_if_any().await? else { return Ok(html! { (paused) p.soft { (sentence(NO_BUCKET)) } }) };
-    let Stacks { stacks: mut all, notes, saved_data, .. } = list::stacks(site, None, deps).await?;
+    let Stacks { stacks: mut all, notes, saved_data, other_locks, .. } = list::stacks(site, None, deps).await?;
     all.sort_by_cached_key(urgency);
     let find = context.field("find").to_lowercase();
     let is_found = |row: &ListedStack| {
@@ -32,6 +34,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
     Ok(html! {
         (paused)
         @for note in &notes { (widget.message(Tone::Note, &said(note))) }
+        @for lock in other_locks.iter().filter(|other| !other.lock.is_of_ebb).take(MAX_LOCKS) { (other_lock(lock, widget)) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "There are no stacks in the state bucket. Stacks appear here after cdkd has deployed them." } }
         @else if rows.is_empty() { p.soft { "No stack matches." } }
@@ -58,6 +61,18 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
         }
         @if let Some(line) = SavedInStack::line(&saved_data) { p.small.soft { (line) "." } }
     })
+}
+
+/// Renders a lock that no row shows, such as that of a nested stack or of a first deployment, with the button that removes it.
+fn other_lock(OtherLock { stack, region, lock }: &OtherLock, widget: &Widget<'_>) -> Markup {
+    let may_unlock = widget.settings.operates && is_stack_name(stack) && is_region(region);
+    let stack = StackRef { stack: stack.clone(), region: region.clone() };
+    html! {
+        p.small.note {
+            (widget.words(&stack).held(lock, &|at| widget.when(at)))
+            @if may_unlock { " " (widget.link("Unlock", "", &Action::AskUnlock(stack), Display::Popup)) }
+        }
+    }
 }
 
 /// Says whether the tab `show` has this stack.

@@ -20,7 +20,7 @@ pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &OverviewDe
     if described.is_some_and(|one| !one.running) {
         return Ok(widget.message(Tone::Note, &run.has_ended()));
     }
-    deps.machines.stop(execution).await?;
+    deps.machines.stop(execution).await.map_err(|error| has_failed("the stop has failed, so the run may go on", &error))?;
     tracing::info!(execution, "stopped");
     Ok(widget.message(Tone::Good, &run.stopped()))
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
 use ebb_engine::outcome::{LeftResource, Plan};
 use ebb_model::aws::links;
@@ -133,6 +134,9 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
     let warnings = html! {
         @if !view.warnings.is_empty() { div.card.note { h3 { "Warnings" } @for warning in &view.warnings { p { (warning) } } } }
     };
+    if view.outcome == Outcome::NoLeftoverDeleted {
+        return Ok(html! { (warnings) (crate::leftovers::nothing_to_delete(&dry_run.request, output, deps)) });
+    }
     if is_of_leftovers {
         return Ok(html! { (warnings) (crate::leftovers::plan(name, stack, output, plan, form.wrong, widget)) });
     }

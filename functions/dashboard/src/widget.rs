@@ -7,7 +7,7 @@ use ebb_engine::outcome::LeftResource;
 use ebb_model::id::nesting;
 use ebb_model::text::sentence;
 use ebb_model::time::words::{ago, day_and_hour};
-use ebb_model::{Millis, StackRef, text};
+use ebb_model::{Millis, RunError, StackRef, text};
 use ebb_render::actions::StackWords;
 use ebb_render::page::nested_style;
 pub(crate) use ebb_render::view::said;
@@ -96,7 +96,8 @@ impl Widget<'_> {
         // An action has only texts, so it can always be written as JSON.
         let json = serde_json::to_string(action).unwrap_or_default();
         html! {
-            a class=(class) { (label) }
+            // The keyboard does not reach a link without an address.
+            button type="button" class=(class) { (label) }
             cwdb-action action="call" display=(display) endpoint=(self.settings.endpoint) confirmation=[question] { (json) }
         }
     }
@@ -110,6 +111,11 @@ impl Widget<'_> {
     pub(crate) fn wrong(&self, what: &str) -> Markup {
         self.message(Tone::Bad, &format!("nothing was changed: {what}"))
     }
+}
+
+/// Returns the error of a change with its `consequence` first. The words of AWS do not say what has not happened.
+pub(crate) fn has_failed(consequence: &str, error: &RunError) -> RunError {
+    error.run_result.because(format!("{consequence}: {}", error.message))
 }
 
 /// Renders a row of figures, each with its label.

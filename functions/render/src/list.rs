@@ -187,7 +187,7 @@ pub fn warning_despite_keep(next: &Next, what: &str, when: When<'_>) -> Option<S
 fn next_in_words(next: &Next, starts: &str, when: When<'_>) -> Statement {
     let starts = |at: &Millis, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
     match next {
-        Next::Announced { sweep, at } => starts(at, format!("announced by the sweep {sweep}")),
+        Next::Announced { sweep, at } => starts(at, format!("chosen by the sweep {sweep}")),
         Next::Scheduled { schedule, at, announced_at, is_earliest } => {
             let notice = announced_at.map_or_else(String::new, |at| format!(", which announces it {}", when(at)));
             let mut statement = starts(at, format!("by the schedule {schedule}{notice}"));
@@ -233,12 +233,13 @@ pub fn last_teardown_in_short(last: &LastTeardown) -> &'static str {
 /// Says what the last teardown has left, or else why it has ended, and when.
 fn last_teardown_in_words(last: &LastTeardown, when: When<'_>) -> String {
     let (output, at) = (&last.output, when(last.ended_at));
-    let left = output.counts.unwrap_or_default().left();
-    let are_left = format!("{} {} left", count(left, "resource"), if left == 1 { "is" } else { "are" });
-    match output.result {
-        RunResult::Partial if left > 0 => format!("{are_left} since {at}"),
-        RunResult::Interrupted if last.timed_out => format!("it took longer than its state machine allows ({at})"),
-        RunResult::Interrupted => format!("{are_left} since a stop {at}"),
+    let are_left = |left: usize| format!("{} {} left", count(left, "resource"), if left == 1 { "is" } else { "are" });
+    match (output.result, output.counts.map(|counts| counts.left())) {
+        (RunResult::Partial, Some(left @ 1..)) => format!("{} since {at}", are_left(left)),
+        (RunResult::Interrupted, _) if last.timed_out => format!("it took longer than its state machine allows ({at})"),
+        (RunResult::Interrupted, Some(left @ 1..)) => format!("{} since a stop {at}", are_left(left)),
+        // A stopped execution has no counts until the lock-keeper has ended its run.
+        (RunResult::Interrupted, _) => format!("someone stopped it {at}, and it is not known how much is left"),
         _ => format!("{} ({at})", with_flags(&output.message)),
     }
 }

@@ -25,6 +25,8 @@ pub enum Attention {
     DeployedAgain,
     /// None of the stacks that a sweep has left needs attention, or a teardown was stopped before its first delete.
     Settled,
+    /// Other stacks needed the whole stack, and no one has asked for its teardown again for two weeks.
+    Lapsed,
     /// It needs attention.
     Open,
 }
@@ -51,6 +53,7 @@ impl Attention {
             Attention::TriedAgain { .. } => "tried again since",
             Attention::Gone => "the stack is gone since",
             Attention::DeployedAgain => "deployed again since",
+            Attention::Lapsed => "not tried again for two weeks",
             Attention::Settled => "nothing is left to do",
         }
     }

@@ -76,7 +76,11 @@ impl HistoryRun {
     pub fn outcome(&self) -> Option<Outcome> {
         let outcome =
             self.output.as_ref().map(|output| Outcome::from_teardown(output, &self.teardown_request(), &self.execution));
-        outcome.or(self.result.map(|result| Outcome::from_result(result, None, false)))
+        match outcome.or(self.result.map(|result| Outcome::from_result(result, None, false))) {
+            // A person has asked for the teardown, and the list of stacks says that it was refused.
+            Some(Outcome::StaysOnPurpose) if self.is_open() => Some(Outcome::Refused),
+            outcome => outcome,
+        }
     }
 
     /// How it ended, for people. For a refusal or a failure, `summary` has a code, which programs read.

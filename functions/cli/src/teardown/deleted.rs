@@ -46,9 +46,9 @@ impl Deleted {
     /// Prints one line for the deleted stack, and then its warnings and snapshots. `width` is that of the longest name.
     pub(crate) fn print_row(&self, width: usize, took: Millis, screen: &Screen) {
         let name = &self.view.name;
-        let resources = count(self.output.counts.unwrap_or_default().deleted, "resource");
+        let resources = self.output.counts.map_or_else(String::new, |counts| count(counts.deleted, "resource") + "  ");
         let lead = format!("{} {name:width$}  ", screen.paint(Tone::Good, "Deleted"));
-        let facts = format!("{resources}  {}", screen.paint(Tone::Soft, duration(took)));
+        let facts = format!("{resources}{}", screen.paint(Tone::Soft, duration(took)));
         screen.words(&lead, [facts.as_str()]);
         for warning in &self.view.warnings {
             screen.warn(warning);

@@ -86,3 +86,15 @@ async fn a_list_that_cannot_be_read_is_named_and_a_foreign_link_is_not_shown() {
     assert!(page.contains("ebb/leftovers/cdkd/New/us-east-1.json cannot be used: it has version 99"), "{page}");
     assert!(page.contains("<b>other</b>") && !page.contains("javascript:") && names(&page).len() == 4, "{page}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_that_deletes_no_leftover_has_no_button_and_names_the_guardrail() {
+    for retained in [1, 0] {
+        let fixture = with_lists(true);
+        let plan = json!({"id": "plan", "resources": 1});
+        *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "plan": plan, "counts": {"retained": retained}});
+        let ask = json!({"action": "askDeleteLeftovers", "stack": "Shop", "region": "us-east-1", "withData": true});
+        let page = fixture.call(ask, json!({})).await;
+        assert_eq!((actions(&page).is_empty(), page.contains("AllowDeleteRetained")), (retained == 1, retained == 1), "{page}");
+    }
+}

@@ -61,7 +61,7 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     let input = json!({"name": "due", "confirm": "due", "select": {"dueTag": "teardown-after"}});
     fixture.schedule([nightly(&input)]);
     let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
-    let row = |name: &str| page.split("<tr>").find(|row| row.contains(&format!(">{name}</a>"))).unwrap().to_owned();
+    let row = |name: &str| page.split("<tr>").find(|row| row.contains(&format!(">{name}</button>"))).unwrap().to_owned();
     for (name, text) in [
         ("Running", "Is being deleted"),
         ("Due", "Teardown starts today at 22:00 UTC"),
@@ -76,7 +76,7 @@ async fn the_list_says_what_happens_next_to_each_stack() {
         assert!(row(name).to_lowercase().contains(&text.to_lowercase()), "{}", row(name));
     }
     let next = fixture.call(json!({"action": "stacks", "show": "next"}), json!({"find": "RUN"})).await;
-    assert!(next.contains(">Running</a>") && !next.contains(">Due</a>"), "{next}");
+    assert!(next.contains(">Running</button>") && !next.contains(">Due</button>"), "{next}");
 }
 
 /// A stack of another account can have the same name. The button would stop its teardown.
@@ -141,7 +141,7 @@ async fn the_list_says_whose_a_stack_is_and_finds_it_by_owner() {
     fixture.stack("Shop", &json!([{"Key": "Owner", "Value": "ana"}]));
     fixture.stack("Web", &json!([]));
     let page = fixture.call(json!({"action": "stacks"}), json!({"find": "ANA"})).await;
-    assert!(page.contains("<div class=\"owner\" title=\"ana\">ana</div>") && !page.contains(">Web</a>"), "{page}");
+    assert!(page.contains("<div class=\"owner\" title=\"ana\">ana</div>") && !page.contains(">Web</button>"), "{page}");
     let page = fixture.call(stack("showStack", "Shop"), json!({})).await;
     assert!(
         page.contains("us-east-1 · account 123456789012 · owner ana · changed 3 days ago") && page.contains("SQS::Queue"),
@@ -164,7 +164,7 @@ async fn the_list_of_300_stacks_needs_few_requests() {
     fixture.requests();
 
     let page = fixture.call(list(), json!({})).await;
-    assert!(page.contains(">New</a>") && !page.contains(">Stack7</a>"));
+    assert!(page.contains(">New</button>") && !page.contains(">Stack7</button>"));
     let listings = [
         "ListObjectsV2 cdkd/",
         "ListObjectsV2 ebb/kept/cdkd/",

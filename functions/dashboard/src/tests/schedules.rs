@@ -33,7 +33,7 @@ async fn page(fixture: &Fixture) -> String {
 }
 
 async fn row(fixture: &Fixture, stack: &str) -> String {
-    page(fixture).await.split("<tr>").find(|row| row.contains(&format!(">{stack}</a>"))).unwrap().to_owned()
+    page(fixture).await.split("<tr>").find(|row| row.contains(&format!(">{stack}</button>"))).unwrap().to_owned()
 }
 
 #[tokio::test(start_paused = true)]

@@ -12,7 +12,7 @@ use ebb_model::json::is_default;
 use ebb_model::request::NameInSweep;
 use ebb_model::request::saving::Saving;
 use ebb_model::text::fit::More;
-use ebb_model::{ExecutionArn, Request, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name};
+use ebb_model::{ExecutionArn, Request, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name, text};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -23,7 +23,7 @@ use super::{Detail, Known, Notification, Subject, subject};
 use crate::advice::other_stacks::warning_of_other_locks;
 use crate::advice::requests::for_others;
 use crate::command::Ebb;
-use crate::view::{ResultView, gist};
+use crate::view::{Entry, ResultView, gist};
 
 /// The members that only the event of a teardown has.
 #[serde_with::skip_serializing_none]
@@ -106,7 +106,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         _ => "a request that names no stack".to_owned(),
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
-    let left = output.still_in_aws.clone();
+    let (left, deleted_data) = (output.still_in_aws.clone(), output.deleted_data.clone());
     // Retained names need no attention, so the mail has the way back in place of their warning.
     let mut in_mail = view.clone();
     if view.way_back.is_some()
@@ -128,7 +128,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &Detail { view: in_mail, ..detail.clone() }, &left, known, verdict),
+        text: mail(&what, &Detail { view: in_mail, ..detail.clone() }, &deleted_data, &left, known, verdict),
         detail,
         attributes,
         skips_mail: false,
@@ -165,10 +165,13 @@ fn repeatable(finished: &Finished, ebb: &Ebb, request: &Request, output: &RunOut
     }
 }
 
-/// Returns the text of a teardown's mail: its result, what is still in AWS, the links, and whose stack it was.
-fn mail(what: &str, detail: &Detail, left: &Tally, known: &Known, verdict: MailVerdict) -> String {
+/// Returns the text of a teardown's mail: its result, the data that it has deleted, what is still in AWS, the links, and whose stack it was.
+fn mail(what: &str, detail: &Detail, deleted_data: &[String], left: &Tally, known: &Known, verdict: MailVerdict) -> String {
     let mut mail = Mail::new(what, detail, verdict);
     if let Subject::Teardown(teardown) = &detail.subject {
+        if !deleted_data.is_empty() {
+            mail.deleted_data(&[Entry::plain(text::display(&deleted_data.join(", ")))]);
+        }
         mail.gap();
         mail.still_in_aws("", left);
         mail.way_back(&detail.view);

@@ -45,6 +45,15 @@ fn the_mail_of_a_teardown_has_its_warnings_and_what_is_still_in_aws() {
     assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n\nStill in AWS: 1 table\n"), "{mail}");
 }
 
+#[test]
+fn the_mail_of_a_teardown_names_its_deleted_data() {
+    for (result, status) in [("Deleted", "SUCCEEDED"), ("Partial", "FAILED")] {
+        let output = Some(json!({"result": result, "deletedData": ["table Orders", "2 log groups"]}).to_string());
+        let mail = notify(&Finished { cause: output.clone(), output, ..finished("teardown", status, request()) }).text;
+        assert!(mail.contains("\nDeleted data\n  table Orders, 2 log groups\n"), "{mail}");
+    }
+}
+
 /// Other programs rely on these members. A change here needs a new version of the detail.
 #[test]
 fn a_clean_teardown_is_reported_with_its_counts_and_links() {

@@ -29,7 +29,7 @@ pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> Str
     let others: Vec<_> = report.excluded.iter().filter(|stack| !stack.is_notable()).collect();
     let body = html! {
         (headline(&name, &view.title(), view.outcome.tone(), &view.message, &details))
-        @for group in &view.problems { (card(group)) }
+        @for groups in view.problems.chunk_by(|one, next| (&one.title, one.tone) == (&next.title, next.tone)) { (card(groups)) }
         @if let Some(step) = &view.next_step { h2 { "What to do next" } p { (step) } }
         @if !view.warnings.is_empty() {
             h2 { "Warnings" }
@@ -61,13 +61,15 @@ pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> Str
     page(&format!("{name}: {}", view.title()), &body)
 }
 
-/// Returns the HTML card for a group of problems: its title, its entries and its ways out.
-fn card(group: &ProblemGroup) -> Markup {
+/// Renders groups of problems that have one title as a card, with their entries and commands.
+fn card(groups: &[ProblemGroup]) -> Markup {
     html! {
-        div.card.(group.tone.unwrap_or(Tone::Note).class()) {
-            h3 { (group.title) }
-            @for entry in &group.entries { p { b { (entry.stacks) } (entry.text) @for line in &entry.details { br; (line) } } }
-            @for way in &group.ways { p { (way.effect) ":" } pre { (way.commands.join("\n")) } }
+        div.card.(groups[0].tone.unwrap_or(Tone::Note).class()) {
+            h3 { (groups[0].title) }
+            @for group in groups {
+                @for entry in &group.entries { p { b { (entry.stacks) } (entry.text) @for line in &entry.details { br; (line) } } }
+                @for way in &group.ways { p { (way.effect) ":" } pre { (way.commands.join("\n")) } }
+            }
         }
     }
 }
@@ -119,7 +121,7 @@ mod tests {
             ways: vec![Way { effect: text(&way["effect"]), commands: texts(&way["commands"]) }],
         };
         assert_eq!(json!(group), case["group"]);
-        let html = card(&group).into_string();
+        let html = card(std::slice::from_ref(&group)).into_string();
         let places = Vec::from_iter(texts(&case["inHtml"]).iter().map(|text| html.find(text).expect(text)));
         assert!(places.is_sorted(), "{html}");
     }

@@ -22,6 +22,8 @@ use crate::overview::site::Site;
 
 /// How many of a stack's latest runs are tried for a record.
 const MAX_RUNS: usize = 3;
+/// How long a teardown needs attention that was refused because other stacks need its stack. By then, its reason may be untrue.
+const LAPSES_AFTER: Millis = 14 * 86_400_000;
 
 /// The stacks of a site as they are now.
 pub(crate) struct Today<'a> {
@@ -212,8 +214,14 @@ impl<'a> Today<'a> {
                 if is_whole && !is_ending { Attention::Settled } else { Attention::Open }
             }
             Attention::Open if self.is_held(tree) => Attention::Spared,
+            Attention::Open if is_whole && self.has_lapsed(failure) => Attention::Lapsed,
             by_itself => by_itself,
         }
+    }
+
+    /// Says whether other stacks have refused the teardown so long ago that no one seems to want it any more.
+    fn has_lapsed(&self, failure: &LastTeardown) -> bool {
+        failure.output.result == RunResult::ActiveImports && failure.ended_at + LAPSES_AFTER <= self.deps.services.clock.now()
     }
 
     /// Says whether a keep or a guardrail other than `terminationProtection` protects the stack now.

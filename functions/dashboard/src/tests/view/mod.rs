@@ -3,6 +3,7 @@
 mod pushed_since;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::list::{ListedStack, Next, Stacks};
 use ebb_api::query::Installation;
@@ -77,7 +78,7 @@ async fn a_stack_is_deleted_in_part_until_it_is_deployed_again() {
     let fixture = shop();
     trim(&fixture).await;
     let page = tab(&fixture, "left").await;
-    assert!(page.contains("Deleted in part 1") && page.contains(">Shop</a>"), "also without a record: {page}");
+    assert!(page.contains("Deleted in part 1") && page.contains(">Shop</button>"), "also without a record: {page}");
 
     ended(&fixture, RunResult::Partial, &[("First", Status::Deleted), ("Queue", Status::Failed)]);
     // A run of cdkd that has changed nothing has events, too.
@@ -101,7 +102,7 @@ async fn the_list_says_that_a_schedule_deletes_what_a_stopped_teardown_has_left(
     let fixture = shop();
     trim(&fixture).await;
     ended(&fixture, RunResult::Interrupted, &[("First", Status::Deleted), ("Queue", Status::Waiting)]);
-    assert!(!tab(&fixture, "next").await.contains(">Shop</a>"));
+    assert!(!tab(&fixture, "next").await.contains(">Shop</button>"));
     sweep_all(&fixture);
     let page = tab(&fixture, "next").await;
     assert!(
@@ -124,7 +125,7 @@ async fn a_whole_stack_needs_attention_if_its_teardown_failed_or_was_refused() {
         if is_swept {
             sweep_all(&fixture);
         }
-        let found = (needs_attention(&listed(&fixture).await), tab(&fixture, "attention").await.contains(">Shop</a>"));
+        let found = (needs_attention(&listed(&fixture).await), tab(&fixture, "attention").await.contains(">Shop</button>"));
         assert_eq!(found, (is_open, is_open), "{result} {status:?} {is_swept}");
     }
 }
@@ -317,4 +318,84 @@ async fn an_expired_lock_counts_while_its_holder_waits_for_a_resource() {
         .await;
         assert_eq!(reply["answer"]["otherLocks"][0]["stack"] == "New", is_locked, "{reply}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn right_after_a_stop_the_list_has_no_count_and_the_report_says_why_there_is_none() {
+    let fixture = shop();
+    trim(&fixture).await;
+    let execution = fixture.machines.add("teardown", "old", &json!({"stack": "Shop", "confirm": "Shop"}), end("ABORTED", None));
+    let page = tab(&fixture, "all").await;
+    assert!(page.contains("it is not known how much is left") && !page.contains("0 resources"), "{page}");
+    let page = fixture.call(json!({"action": "showReport", "execution": execution}), json!({})).await;
+    assert!(page.contains("Ebb writes one within minutes") && !page.contains("another account"), "{page}");
+}
+
+/// Adds a teardown that was refused before it took the lock, and returns its execution.
+fn refused(fixture: &Fixture, result: &str, refusal: Option<&str>, message: &str) -> String {
+    let cause = json!({"result": result, "refusal": refusal, "message": message});
+    fixture.machines.add("teardown", "by-hand", &json!({"stack": "Shop", "confirm": "Shop"}), end("FAILED", Some(cause)))
+}
+
+#[tokio::test(start_paused = true)]
+async fn both_widgets_have_the_reason_of_a_refusal_and_one_verdict() {
+    for (refusal, message, is_open) in
+        [("Kept", "Ana keeps it", false), ("DeployedAgain", "It was deployed after the plan", true)]
+    {
+        let fixture = shop();
+        let execution = refused(&fixture, "Refused", Some(refusal), message);
+        assert_eq!(needs_attention(&listed(&fixture).await), is_open);
+        let page = fixture.call(json!({"action": "ended"}), json!({})).await;
+        assert!(page.contains(message) && page.contains("on purpose") != is_open, "{page}");
+        let page = fixture.call(json!({"action": "showReport", "execution": execution}), json!({})).await;
+        assert!(page.contains(message) && !page.contains("another account"), "{page}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_refusal_for_other_stacks_lapses() {
+    for (result, refusal, lapses) in [("ActiveImports", None, true), ("LockHeld", Some("LockedByOther"), false)] {
+        let fixture = shop();
+        refused(&fixture, result, refusal, "no");
+        tokio::time::advance(Duration::from_millis(13 * DAY)).await;
+        assert!(needs_attention(&listed(&fixture).await));
+        tokio::time::advance(Duration::from_millis(2 * DAY)).await;
+        assert_eq!(needs_attention(&listed(&fixture).await), !lapses, "{result}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_locks_of_a_nested_stack_and_of_a_first_deployment_have_buttons() {
+    let fixture = shop();
+    for stack in ["Shop~Child", "New"] {
+        let lock = json!({"owner": "runner@ci:1", "timestamp": T, "expiresAt": T + DAY, "operation": "deploy"});
+        fixture.put(&format!("cdkd/{stack}/us-east-1/lock.json"), &lock);
+    }
+    let unlocks = Vec::from_iter(actions(&tab(&fixture, "all").await).into_iter().filter(|one| one["action"] == "askUnlock"));
+    assert_eq!(Vec::from_iter(unlocks.iter().map(|one| &one["stack"])), ["New", "Shop~Child"]);
+    let form = fixture.call(unlocks[1].clone(), json!({})).await;
+    fixture.call(actions(&form)[0].clone(), json!({"confirm": "Shop~Child"})).await;
+    assert_eq!(fixture.machines.calls.lock().unwrap()[0]["stack"], "Shop~Child");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_denied_keep_or_release_first_says_what_has_not_happened() {
+    let fixture = shop();
+    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "demo", T)));
+    *fixture.bucket.rules.denied.lock().unwrap() = Some("ebb/kept/cdkd/Shop/us-east-1.json");
+    for (action, first) in [("keep", "The keep has failed, so Ebb may still delete"), ("release", "The release has failed, so")] {
+        let action = json!({"action": action, "stack": "Shop", "region": "us-east-1", "until": T + DAY});
+        let page = fixture.call(action, json!({"days": "7", "who": "Bo", "why": "demo"})).await;
+        assert!(page.contains(&format!("<p>{first}")) && page.contains("Access Denied"), "{page}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_page_of_a_stack_counts_retained_data_too() {
+    let fixture = Fixture::new();
+    let table = |name: &str, policy: &str| json!({"resourceType": "AWS::DynamoDB::Table", "physicalId": name, "properties": {}, "deletionPolicy": policy});
+    let resources = json!({"Orders": table("orders", "Retain"), "Carts": table("carts", "Delete")});
+    fixture.put(STATE, &json!({"version": 9, "region": "us-east-1", "resources": resources}));
+    let page = fixture.call(json!({"action": "showStack", "stack": "Shop", "region": "us-east-1"}), json!({})).await;
+    assert!(page.contains("<b>2</b> <span>can have data"), "{page}");
 }
