@@ -129,7 +129,8 @@ def test_a_sender_learns_that_the_stack_is_already_deleted(app, sender):
     assert sender("destroy", "Swept", "--yes").code == 0
     kept = sender("keep", "Swept", "--for", "1d")
     said = " ".join((kept.out + kept.err).split())
-    assert kept.code == 0 and "is already deleted, so only its leftovers are kept" in said and "ask an operator" in said
+    assert kept.code == 0 and "is already deleted, so only its leftovers are kept until" in said and "ask an operator" in said
+    assert "is kept until" not in said and "To restore the stack" not in said
 
 
 def test_a_late_sender_gets_the_stop_for_that_very_teardown(app, sender, ebb):

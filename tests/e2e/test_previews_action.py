@@ -180,3 +180,9 @@ def test_the_workflow_has_three_events_and_no_more_rights_than_it_needs():
     [job] = workflow["jobs"].values()
     assert "permissions" not in job and "role-duration-seconds" in job["steps"][0]["with"]
     assert [step for step in job["steps"] if "run" in step or "checkout" in step["uses"]] == []
+
+
+def test_a_cancelled_job_says_what_goes_on(github, noting):
+    (noting.home / "answer").write_text("kill -INT $PPID\nexec sleep 30\n")
+    job = run_as_typed(noting, github, "schedule", None, PREVIEWS)
+    assert "Traceback" not in job.log and "The job was cancelled" in job.summary and job.outputs["result"] == "Error"

@@ -105,6 +105,19 @@ def test_without_a_wait_a_lock_spares_the_stacks_with_data(fast_app, ebb, stack,
     assert ebb("destroy", api.name, data.name, "--yes").code == 0 and data.survivors() == api.survivors() == []
 
 
+def test_the_command_beside_a_lock_also_names_a_stack_that_the_deployment_makes_again(fast_app, ebb, stack):
+    data, web = stack("Data"), stack("Web")
+    seed.table(data, "Orders")
+    write(data, web)
+    release = lock(fast_app, data)
+    command = ebb("destroy", data.name, web.name, "--yes").command("To tear them down together when the lock is free")
+    assert web.survivors() == []
+    web = stack("Web")
+    write(web)
+    release()
+    assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == web.survivors() == []
+
+
 def test_plan_and_refusal_print_one_command_that_waits_for_the_lock(fast_app, ebb, stack):
     data, api = stack("Data"), stack("Api")
     seed.table(data, "Orders")

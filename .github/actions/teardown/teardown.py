@@ -15,6 +15,8 @@ from step.previews import delete_previews
 from step.report import report_teardowns
 from step.stacks import tear_down_stacks
 
+CANCELLED = "The job was cancelled, but what it has started goes on in AWS. `ebb history` shows what is deleted, and `ebb stop` ends the rest."
+
 
 def main() -> int:
     try:
@@ -24,6 +26,10 @@ def main() -> int:
         return tear_down_stacks(inputs)
     except InputError as error:
         report_teardowns(Ended(1, [{"result": "InvalidRequest", "exitCode": 1, "message": str(error)}]))
+        return 1
+    except KeyboardInterrupt:
+        # The runner sends SIGINT when someone cancels the job, or when its time is over.
+        report_teardowns(Ended(1, [{"result": "Error", "exitCode": 1, "message": CANCELLED}]))
         return 1
 
 

@@ -101,8 +101,7 @@ pub struct KeepAnswer {
     pub lock_owner: Option<String>,
 }
 
-/// What the lock-keeper replies to the command. The answer to an event is a stored form, which has only the [`KeepAnswer`] and
-/// says the rest in a warning.
+/// What the lock-keeper replies to the command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct KeepReply {

@@ -209,7 +209,9 @@ fn tell(reply: &KeepReply, words: StackWords<'_>, place: &Place, global: &Global
         let stop = way_to_stop(&advice::ebb(global), answer.lock_owner.as_deref());
         screen.command(&stop.effect, &stop.command);
     }
+    // A sender of events may not restore a stack. The installation's warning says whom to ask.
     if reply.is_deleted
+        && global.app_account.is_none()
         && let Some(next) = words.way_back(&advice::ebb(global), place)
     {
         screen.command(&next.effect, &next.command);

@@ -53,11 +53,12 @@ async fn keep_all(wish: &KeepWish, request: &ObjectionRequest, place: &OpenPlace
         // To replace a keep that cannot be read would shorten it.
         let kept = keeps::keep(&wish.request(one.clone(), &request.place()), UnreadKeep::Leave, deps).await;
         let error = kept.clone().err().map(Trouble::from);
-        if kept.as_ref().is_ok_and(|reply| reply.is_deleted) {
+        let is_deleted = kept.as_ref().is_ok_and(|reply| reply.is_deleted);
+        if is_deleted {
             all.warnings.push(StackWords { stack: &one, account: &place.account }.deleted_for_sender());
         }
         let answer = kept.ok().map(|reply| reply.answer);
-        all.keeps.push(KeepOfStack { stack: one.stack, region: one.region, answer, error, notice: None });
+        all.keeps.push(KeepOfStack { stack: one.stack, region: one.region, answer, error, notice: None, is_deleted });
     }
     Ok(all)
 }

@@ -37,6 +37,9 @@ pub struct KeepOfStack {
     pub error: Option<Trouble>,
     /// A notice that names the stack, and that ends only after the keep.
     pub notice: Option<Notice>,
+    /// Whether Ebb knows that the stack is gone, so that the keep protects only leftovers.
+    #[serde(default, skip_serializing_if = "is_default", rename = "isDeleted")]
+    pub is_deleted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -67,6 +67,7 @@ fn the_longest_answer_fits_twice_into_one_call_of_eventbridge() {
         region: "ap-southeast-2".into(),
         answer: Some(KeepAnswer { keeping: Keeping::TooLate(kept), lock_owner: Some("o".repeat(200)) }),
         error: None,
+        is_deleted: true,
         notice: Some(Notice { sweep: "n".repeat(64), until: 1, only_leftovers: false }),
     };
     let stacks = vec![one.stack.clone(); MAX_STACKS];

@@ -37,12 +37,11 @@ pub(super) async fn keep(
     }
     named.refuse_wrong_names(&wrong_names, &answer.stacks)?;
     let mut code = 0;
-    for KeepOfStack { stack, region, answer, error, notice } in answer.keeps {
+    for KeepOfStack { stack, region, answer, error, notice, is_deleted } in answer.keeps {
         let stack = StackRef { stack, region };
         let words = StackWords { stack: &stack, account };
         let ended = match (answer, error) {
-            // The warnings below name the stacks that are deleted.
-            (Some(answer), _) => tell(&KeepReply { answer, is_deleted: false }, words, place, global, screen),
+            (Some(answer), _) => tell(&KeepReply { answer, is_deleted }, words, place, global, screen),
             (None, Some(error)) => named.failed(words, Error::from_result(error.result, with_flags(&error.message)), screen)?,
             (None, None) => return Err(Error::new("Ebb's answer cannot be read: update this command")),
         };

@@ -7,8 +7,6 @@ use ebb_model::text;
 use super::{StackWords, When, with_account};
 use crate::command::{Ebb, NextCommand, Verb};
 
-const DELETED: &str = "is already deleted, so only its leftovers are kept";
-
 impl StackWords<'_> {
     /// Returns the answer to a keep: until when the stack is kept, that a longer keep exists, or that a teardown has already
     /// begun.
@@ -33,7 +31,7 @@ impl StackWords<'_> {
     pub fn reply_to_keep(self, reply: &KeepReply, when: When<'_>) -> String {
         let keeping = &reply.answer.keeping;
         if reply.is_deleted {
-            self.says(&format!("{DELETED} until {}", when(keeping.kept().last_minute())))
+            self.says(&format!("is already deleted, so only its leftovers are kept until {}", when(keeping.kept().last_minute())))
         } else {
             self.kept(keeping, when)
         }
@@ -46,7 +44,7 @@ impl StackWords<'_> {
 
     /// Tells the sender of an event that the stack is deleted, and to ask an operator. The sender may not run `ebb restore`.
     pub fn deleted_for_sender(self) -> String {
-        format!("{} {DELETED}. To get the stack back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
+        format!("to get the deleted stack {} back, ask an operator of Ebb, who can run `ebb restore` for it", self.name())
     }
 
     /// Returns the answer to a release, with who had kept the stack, until when and why. The keep may be that of a colleague.

@@ -108,7 +108,7 @@ pub(super) fn after_plans(situation: &Situation<'_>, others: &[&str]) -> Vec<Hin
     together(Purpose::DestroyAll, &request, others)
 }
 
-/// Returns the teardown of this stack and the `others` after a lock has left them all. It waits for the lock, and has `ifExists`.
+/// Returns the teardown of this stack and the `others` after a lock has stopped their command. It waits for the lock, and has `ifExists`.
 pub(super) fn after_lock(situation: &Situation<'_>, others: &[&str]) -> Vec<Hint> {
     // The lock may be that of a first deployment, which can end without a state.
     let request = Request { if_exists: true, ..outlasting_lock(&situation.request) };

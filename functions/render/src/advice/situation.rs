@@ -28,7 +28,7 @@ pub enum End<'a> {
     Swept(Swept<'a>),
     /// One command has planned this stack and the named ones, and would delete them all.
     PlanOfSeveral(Vec<&'a str>),
-    /// One command has met a lock, and has left this stack and the named ones.
+    /// One command has met a lock, and has left this stack. The named ones are its other stacks.
     SeveralStay(Vec<&'a str>),
 }
 

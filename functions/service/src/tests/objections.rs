@@ -134,7 +134,7 @@ async fn a_sender_learns_that_only_the_leftovers_of_a_deleted_stack_are_kept() {
     }
     let answer = object(&fixture, keep(&["Shop", "Gone"], 1)).await;
     assert_eq!(answer["keeps"][1]["answer"]["result"], "Kept");
-    let warning = "Gone in us-east-1 is already deleted, so only its leftovers are kept. To get the stack back, ask an operator \
-                   of Ebb, who can run `ebb restore` for it";
+    assert_eq!([&answer["keeps"][0]["isDeleted"], &answer["keeps"][1]["isDeleted"]], [&Value::Null, &json!(true)]);
+    let warning = "to get the deleted stack Gone in us-east-1 back, ask an operator of Ebb, who can run `ebb restore` for it";
     assert_eq!(answer["warnings"], json!([warning]));
 }

@@ -13,7 +13,7 @@ use crate::teardown::route::Wait;
 use crate::teardown::steps::Prepared;
 
 impl Several<'_> {
-    /// Runs `ebb destroy`: tears the stacks down in their order, and offers one command for several that stay for a lock.
+    /// Runs `ebb destroy`: tears the stacks down in their order, and offers one command for all if a lock has left any.
     pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
         let ended = self.tear_down_in_order().await;
         // Also after an error, because the stacks that have ended have left their teardown to this command.
@@ -55,11 +55,12 @@ impl Several<'_> {
         Ok(ends.exit_code())
     }
 
-    /// If several stacks stay for a lock: the first of them, and the names of the others.
+    /// If a stack stays beside a lock: the first that stays, and the names of all others. The deployment that holds the lock can
+    /// create a stack again that this command has deleted.
     fn staying_together(&self) -> Option<(&RequestedStack<'_>, Vec<&str>)> {
-        let mut staying = self.stacks.iter().filter(|stack| stack.stays.get() || stack.stays_for_lock);
-        let first = staying.next()?;
-        let others = Vec::from_iter(staying.map(|other| other.request.stack.as_str()));
+        let first = self.stacks.iter().find(|stack| stack.stays.get() || stack.stays_for_lock)?;
+        let others = self.stacks.iter().filter(|other| other.request != first.request);
+        let others = Vec::from_iter(others.map(|other| other.request.stack.as_str()));
         if self.locked.is_empty() || others.is_empty() { None } else { Some((first, others)) }
     }
 
