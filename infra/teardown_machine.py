@@ -14,7 +14,7 @@ HERE = Path(__file__).resolve().parent
 FILE = HERE / "teardown.asl.json"
 # The loop leaves through the state "Segment ended", of which each machine has its own.
 LOOP = ("Plan", "Next step", "Check the resources", "Delete a wave", "Wait")
-# A crash of a plan fails a segment, and the teardown catches that. In its own loop, it has to catch the crash itself.
+# A crash of a plan or a wave fails a segment, and the teardown catches that. In its own loop, it has to catch the crash itself.
 CATCH = {"ErrorEquals": ["States.ALL"], "ResultPath": "$.results", "Next": "Crashed"}
 
 
@@ -29,6 +29,7 @@ def text() -> str:
     teardown, segment = read("teardown.source.json"), read("segment.asl.json")
     for name in LOOP:
         teardown["States"][name] = segment["States"][name]
-    teardown["States"]["Plan"]["Catch"] = [CATCH]
+        if segment["States"][name]["Type"] in ("Task", "Map"):
+            teardown["States"][name]["Catch"] = [CATCH]
     teardown["Comment"] += " `make templates` writes this file from teardown.source.json and segment.asl.json."
     return re.sub(r'"#(\w+)"', r"${\1}", json.dumps(teardown, indent=2)) + "\n"

@@ -65,6 +65,7 @@ pub async fn requested_run(
         goes_with: request.goes_with.clone(),
         after_plans: request.after_plans.clone(),
         is_one_of_several: request.is_one_of_several(),
+        is_own_plan: request.is_own_plan_in(execution_arn),
         saving: None,
     })
 }

@@ -159,6 +159,8 @@ pub struct Map {
     pub item_selector: Value,
     pub max_concurrency: usize,
     pub item_processor: Processor,
+    #[serde(default)]
+    pub catch: Vec<Catcher>,
     #[serde(default, deserialize_with = "nullable")]
     pub result_path: ResultPath,
     pub next: String,

@@ -148,8 +148,13 @@ impl<H: Host> Runner<H> {
                             .as_array()
                             .ok_or_else(|| "the items are no list".to_owned())?
                             .clone();
-                        let results = self.map(map, items, &value).await?;
-                        (store_result(&map.result_path, value, results)?, Some(map.next.clone()))
+                        match self.map(map, items, &value).await {
+                            Ok(results) => (store_result(&map.result_path, value, results)?, Some(map.next.clone())),
+                            Err(fault) => {
+                                let (value, next) = self.caught(&at, &map.catch, fault, value)?;
+                                (value, Some(next))
+                            }
+                        }
                     }
                     State::Succeed(succeed) => {
                         self.host.events(2);

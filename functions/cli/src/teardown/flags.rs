@@ -24,7 +24,7 @@ pub(crate) struct DestroyArgs {
     /// The stacks' names, as cdkd shows them. Ebb deletes a stack before those that it imports from or needs
     #[arg(required = true, value_name = "STACK")]
     pub(crate) stacks: Vec<String>,
-    /// Do not ask. As in cdkd, --force means the same
+    /// Do not ask. One stack starts without a dry run. As in cdkd, --force means the same
     #[arg(long, short, alias = "force", short_alias = 'f')]
     pub(crate) yes: bool,
     /// Start the teardown, and do not wait for it

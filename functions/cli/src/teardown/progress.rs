@@ -87,7 +87,7 @@ impl<'a> TeardownDisplay<'a> {
     /// Whether the plan is still to be shown, or the teardown has settled resources since the last look, and each gets a line.
     pub(super) fn lacks_lines(&self, end: &RunOutput) -> bool {
         if self.voice == Voice::WithPlan {
-            return end.counts.is_some() && !end.result.is_refusal();
+            return !end.result.is_refusal();
         }
         let with = |status: Status| self.settled.values().filter(|shown| **shown == status).count();
         let [deleted, retained, skipped, failed, blocked] =

@@ -28,7 +28,7 @@ pub(super) enum Mode {
     Ask,
     /// `--yes`.
     Yes,
-    /// `--yes`, and the teardown has no plan.
+    /// `--yes` where a dry run would be outdated or send a mail, so that the command makes none for any stack.
     Blind,
 }
 
@@ -149,7 +149,9 @@ impl Steps<'_> {
         }
         let _busy = self.screen.busy(format!("Checking {}", request.stack));
         let region: Option<String> = app.ask(&Question::Check { input: request.to_json().to_string() }).await.ok()?;
-        Some(Request { region: Some(region?), ..request.clone() })
+        let mut request = Request { region: Some(region?), ..request.clone() };
+        request.context.is_own_plan = true;
+        Some(request)
     }
 
     /// Shows the plan, and says whether a teardown can follow.

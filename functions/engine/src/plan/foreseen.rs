@@ -132,14 +132,15 @@ impl RunRecord {
         Ok(())
     }
 
-    /// Returns the record of a teardown as that of a dry run, in which each delete that has not failed is still to come.
+    /// Returns the record of a teardown as that of a dry run, in which each delete is still to come. Even one that has failed
+    /// may have emptied its bucket.
     #[must_use]
     pub fn as_dry_run(&self) -> RunRecord {
         let mut record = self.clone();
         record.run.dry_run = true;
         record.run_error = None;
         for row in record.resources.values_mut() {
-            if matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
+            if row.started_at > 0 || matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
                 row.status = Status::Waiting;
             }
         }

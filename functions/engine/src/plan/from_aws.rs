@@ -1,4 +1,4 @@
-//! What only a worker can add to a plan, after a clear check. Only a dry run and a bound run ask.
+//! What only a worker can add to a plan, after a clear check. Only a run that makes a plan, or is bound to one, asks.
 
 use ebb_catalog::is_custom_resource;
 use ebb_model::{Code, Context, DeleteError, ErrorKind, Preflight, Progress, Provider, Resource, is_masked, json};
@@ -7,10 +7,10 @@ use serde_json::{Map, Value};
 use crate::delete::can_be_protected;
 use crate::{TaskOutcome, TaskResult};
 
-/// Adds to a clear check of a dry run or a bound run whether the address is masked, an account setting is in force, or a
+/// Adds to a clear check of such a run whether the address is masked, an account setting is in force, or a
 /// protection is on. Returns any other result as it is. The fence must be closed.
 pub async fn complete(result: TaskResult, provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> TaskResult {
-    if !(ctx.run.dry_run || ctx.run.plan.is_some()) || result.outcome != TaskOutcome::Checked(Preflight::Clear) {
+    if !(ctx.run.checks_as_plan() || ctx.run.plan.is_some()) || result.outcome != TaskOutcome::Checked(Preflight::Clear) {
         return result;
     }
     if lacks_address(provider, resource, ctx).await {

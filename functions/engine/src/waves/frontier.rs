@@ -56,6 +56,9 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         }
         if !has_begun {
             bound::judge_checks(state);
+            if state.record.run.is_own_plan {
+                foresight::settle_compared(state);
+            }
             foresight::settle_compared_for_holders(state);
         }
         if dry_run {
@@ -222,7 +225,7 @@ pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     if run.is_of_leftovers() {
         return true;
     }
-    let is_thorough = run.dry_run || bound::is_checked(record, row);
+    let is_thorough = run.checks_as_plan() || bound::is_checked(record, row);
     if is_thorough
         && (row.is_remnant
             || ebb_catalog::is_account_setting(&row.resource_type)

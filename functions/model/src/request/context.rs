@@ -23,6 +23,8 @@ pub struct RequestContext {
     /// It is a dry run whose teardown someone has already confirmed. If it is refused, no teardown follows that could tell of the
     /// refusal.
     pub is_plan_of_teardown: bool,
+    /// It is a teardown for which the command has made no dry run; see [`Run::is_own_plan`](crate::Run::is_own_plan).
+    pub is_own_plan: bool,
     /// The command has named other stacks, too. For example, `ebb destroy Api Data` begins with a dry run of each, and that of
     /// `Data` cannot know that `Api` is locked. The console copies an input into a new execution, so this counts only in a dry run.
     pub is_one_of_several: bool,

@@ -151,6 +151,11 @@ impl Request {
         if is_first_hand { self.context.shown_caller() } else { None }
     }
 
+    /// Whether this execution is a teardown that the command has started in place of a dry run, and no copy of its input.
+    pub fn is_own_plan_in(&self, execution: &str) -> bool {
+        self.context.is_own_plan && !self.dry_run && is_first_hand(execution, &self.stack)
+    }
+
     /// Whether its command has named other stacks, which are or may be locked.
     pub fn is_one_of_several(&self) -> bool {
         self.context.is_one_of_several && self.dry_run || !self.context.other_locks.is_empty()

@@ -84,6 +84,10 @@ pub struct Run {
     /// Its command has named other stacks, which are or may be locked. So its report advises no teardown of this one alone.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_one_of_several: bool,
+    /// It is a teardown that also stands for its dry run. So it makes all checks of a dry run before its first delete, and a
+    /// refusal that would have ended the dry run does not fail its execution.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_own_plan: bool,
     /// What the check has saved of the data in `retain_resources`. Every end of the run tells that.
     pub saving: Option<Box<Saving>>,
 }
@@ -111,6 +115,11 @@ impl Run {
     /// Returns a run that says only which stack it is about. That is enough to find its objects and to write its marks.
     pub fn for_stack(StackKey { prefix, stack, region }: StackKey) -> Run {
         Run { prefix, stack, region, ..Run::default() }
+    }
+
+    /// Whether its checks also ask what only a plan has to know, such as which protections a delete would switch off.
+    pub fn checks_as_plan(&self) -> bool {
+        self.dry_run || self.is_own_plan
     }
 
     pub fn location(&self) -> StateLocation {

@@ -128,7 +128,9 @@ pub fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
 }
 
 fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {
-    FinishAnswer::new(output.result, output.result.succeeds_in(run.dry_run), json!(output))
+    // A failed execution sets off the alarm, which the refusal of a dry run does not. A guard refuses no dry run.
+    let is_refused_as_plan = run.is_own_plan && output.result == RunResult::Refused && output.refusal != Some(Refusal::Guarded);
+    FinishAnswer::new(output.result, output.result.succeeds_in(run.dry_run) || is_refused_as_plan, json!(output))
 }
 
 /// Describes a resource that is left: its ID, its code, its shortened reason, and what to do.

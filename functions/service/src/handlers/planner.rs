@@ -57,7 +57,7 @@ pub async fn handle(request: PlannerRequest, deps: &PlannerDeps) -> Result<Value
     match request {
         PlannerRequest::Open(request) => write(&Box::pin(open::open(&request, deps)).await?),
         PlannerRequest::Resume(request) => write(&Box::pin(open::resume(&request, deps)).await?),
-        PlannerRequest::Plan(request) => write(&Box::pin(waves::plan(&request, deps)).await),
+        PlannerRequest::Plan(request) => write(&Box::pin(waves::plan(&request, deps.services.clock.now(), deps)).await),
         PlannerRequest::Sweep { execution } => write(&sweep::check(&execution, deps).await?),
         PlannerRequest::Select(request) => write(&Box::pin(sweep::choose(&request, deps)).await?),
         PlannerRequest::MarkUnreadable(request) => write(&Selected::crashed(&request, &deps.guardrails.app)),

@@ -43,8 +43,12 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
     let sweep_input = sweep.as_ref().map_or(&finished.input, |sweep| &sweep.input);
-    let skips_mail =
-        is_look || sweep_mails == SweepMails::One && is_in_mail_of_sweep || is_left_to_command(&notification, sweep_input);
+    let is_own_plan = Request::parse(&finished.input).is_ok_and(|request| request.is_own_plan_in(execution_arn));
+    let is_refused_as_plan = is_own_plan && finished.status == "SUCCEEDED" && notification.detail.result.is_refusal();
+    let skips_mail = is_look
+        || is_refused_as_plan
+        || sweep_mails == SweepMails::One && is_in_mail_of_sweep
+        || is_left_to_command(&notification, sweep_input);
     write(&Notification { skips_mail, ..notification })
 }
 

@@ -11,7 +11,7 @@ mod tests;
 
 use ebb_api::payload::{OpenAnswer, OpenRequest, PlanRequest};
 use ebb_model::request::is_dry_run_name;
-use ebb_model::{Execution, ExecutionArn, FailState, Run, RunError, RunResult};
+use ebb_model::{Execution, ExecutionArn, FailState, Millis, Run, RunError, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, run_in, run_of_keeper, started};
 use serde_json::json;
@@ -46,6 +46,7 @@ impl<'a> Teardown<'a> {
 
 /// Answers the first call of a teardown, a dry run or an objection.
 pub(crate) async fn open(request: &OpenRequest, deps: &PlannerDeps) -> Result<OpenAnswer, Failure> {
+    let began = deps.services.clock.now();
     let teardown = Teardown::describe(request, deps).await?;
     let keeper = teardown.arn.keeper();
     let may_have_keeper = request.retry > 0 && !is_dry_run_name(teardown.arn.name);
@@ -58,7 +59,7 @@ pub(crate) async fn open(request: &OpenRequest, deps: &PlannerDeps) -> Result<Op
     };
     let CheckAnswer { next, run, workers, output, first_plan, fail } = checked;
     match (next, run) {
-        (CheckNext::Lock, Some(run)) => Box::pin(begin(run, workers, deps)).await,
+        (CheckNext::Lock, Some(run)) => Box::pin(begin(run, workers, began, deps)).await,
         (CheckNext::DryRun, Some(run)) => Ok(match first_plan {
             Some(plan) => OpenAnswer::planned(run, *plan),
             None => OpenAnswer::unplanned(run),
@@ -82,14 +83,14 @@ pub(crate) async fn resume(request: &OpenRequest, deps: &PlannerDeps) -> Result<
 }
 
 /// Starts the keeper of a run that has passed its check, takes its locks, and makes its first plan.
-async fn begin(run: Run, workers: usize, deps: &PlannerDeps) -> Result<OpenAnswer, Failure> {
+async fn begin(run: Run, workers: usize, began: Millis, deps: &PlannerDeps) -> Result<OpenAnswer, Failure> {
     // Before the lock, because only the keeper releases the lock of a teardown that is stopped.
     let input = json!({"execution": run.execution, "run": run, "workers": Vec::from_iter(0..workers)});
     let started = deps.services.executions.start_keeper(&run.execution, &input).await;
     started.map_err(|error| Failure::new(KEEPER_NOT_STARTED, &error.message))?;
     Ok(match acquire(&run, &deps.services).await {
         Attempt::Held => {
-            let plan = Box::pin(waves::plan(&PlanRequest::first(run.clone()), deps)).await;
+            let plan = Box::pin(waves::plan(&PlanRequest::first(run.clone()), began, deps)).await;
             OpenAnswer::planned(run, plan)
         }
         Attempt::Wait { seconds } => OpenAnswer::waiting(run, seconds),
