@@ -30,6 +30,6 @@ def text() -> str:
     for name in LOOP:
         teardown["States"][name] = segment["States"][name]
         if segment["States"][name]["Type"] in ("Task", "Map"):
-            teardown["States"][name]["Catch"] = [CATCH]
+            teardown["States"][name].setdefault("Catch", [CATCH])
     teardown["Comment"] += " `make templates` writes this file from teardown.source.json and segment.asl.json."
     return re.sub(r'"#(\w+)"', r"${\1}", json.dumps(teardown, indent=2)) + "\n"

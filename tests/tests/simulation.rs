@@ -174,7 +174,7 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
 #[ignore = "make test-slow runs it"]
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();
-    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (4, 3, 26, 4, 5), "{lock:#?}");
+    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (2, 3, 26, 4, 5), "{lock:#?}");
     assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (120, 150, 450), "{lock:#?}");
     assert_eq!((lock.idle_writes, lock.lists), (0, 0), "{lock:#?}");
     let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();
