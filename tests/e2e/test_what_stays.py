@@ -112,7 +112,7 @@ def test_the_command_beside_a_lock_also_names_a_stack_that_the_deployment_makes_
     release = lock(fast_app, data)
     command = ebb("destroy", data.name, web.name, "--yes").command("To tear them down together when the lock is free")
     assert web.survivors() == []
-    seed.parameter(web, "Setting")
+    seed.parameter(web, "Again")
     write(web)
     release()
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == web.survivors() == []

@@ -55,6 +55,7 @@ const FAULTS: &[&str] = &[
     "DescribeExecution does not find it yet",
     "DescribeExecution fails",
     "DescribeExecution is stale",
+    "StartExecution fails",
     "access denied for a while",
     "access denied for good",
     "bucket conflict (409)",
@@ -81,6 +82,7 @@ const FAULTS: &[&str] = &[
     "state written without a lock",
     "teardown redriven",
     "teardown stopped",
+    "the answer of StartExecution is lost",
 ];
 
 const CHECKED: &[&str] = &[

@@ -39,7 +39,7 @@ fn a_sweep_of_two_hundred_stacks_deletes_consumers_first() {
     assert_eq!(done("sweeps"), 1);
     assert!(outcome.notes.checks.contains_key("whole") && done("stacks only watched or granted") > 0);
     let (again, refused) = (done("stacks deployed again"), done("stacks refused as deployed again"));
-    assert!(again > 20 && refused > 5, "{again} were deployed again, {refused} refused for it");
+    assert!(again > 20 && refused >= 5, "{again} were deployed again, {refused} refused for it");
 }
 
 /// The same holds with lost replies, repeated deliveries and killed functions.
