@@ -85,7 +85,8 @@ def test_a_refusal_exits_with_1_and_its_printed_command_ends_the_stack(app, ebb)
     command = refused.command("To delete it too")
     assert command == "ebb destroy Filled --delete-data"
     assert f"{command} --stack-region {REGION}" in [one["command"] for one in planned.json["nextCommands"]]
-    assert refused.out.startswith("Filled: Refused.") and refused.out.count("the bucket is not empty") == 1
+    assert refused.out.startswith("Started the teardown of Filled.\nFilled: Refused.")
+    assert refused.out.count("the bucket is not empty") == 1
     page = app.read(ebb("destroy", stack.name, "--yes", "--json").json["report"]["html"].split("/", 3)[3]).decode()
     assert page.count('<div class="card bad">') == 1 and "had not started" not in page, "only the bucket is a problem"
     assert ebb.shell(f"{command} --yes").code == 0 and stack.survivors() == []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import sys
 from pathlib import Path
 
@@ -19,6 +20,9 @@ CANCELLED = "The job was cancelled, but what it has started goes on in AWS. `ebb
 
 
 def main() -> int:
+    # The runner sends these when someone cancels the job, or when its time is over.
+    for cancellation in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(cancellation, signal.default_int_handler)
     try:
         inputs = Inputs(os.environ["EBB_INPUTS"])
         if inputs.text("previews"):
@@ -28,7 +32,6 @@ def main() -> int:
         report_teardowns(Ended(1, [{"result": "InvalidRequest", "exitCode": 1, "message": str(error)}]))
         return 1
     except KeyboardInterrupt:
-        # The runner sends SIGINT when someone cancels the job, or when its time is over.
         report_teardowns(Ended(1, [{"result": "Error", "exitCode": 1, "message": CANCELLED}]))
         return 1
 
