@@ -47,6 +47,8 @@ class Stage:
     def changes(self, since: int) -> list[dict[str, Any]]:
         """The successful calls with which Ebb has changed something. Its own records and reports of runs do not count: a plan writes them, too."""
         calls = (e for e in self.emulator.journal(agent="rust", since=since) if 200 <= e["status"] < 300)
+        # The planner starts a keeper before it tries to take the lock.
+        calls = (e for e in calls if e["parameters"].get("stateMachineArn") != self.outputs["KeeperStateMachineArn"])
         return [e for e in calls if not (e["parameters"].get("Bucket") == STATE_BUCKET and e["parameters"].get("Key", "").startswith("ebb/runs/"))]
 
     def latest(self) -> str:
