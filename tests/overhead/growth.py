@@ -138,11 +138,15 @@ def cases(at: trips.Installation, scale: int, past: str) -> Iterator[Case]:
     for flags in ([], ["--undo"]):
         saving = ebb(" ".join(["save", *flags]), "Orders", "save", "Real-Data", "Orders", "--yes", *flags)
         yield replace(saving, quiet=QUIET_OF_SAVE)
-    yield button("Keep", "is kept until", on("Shop-pr-2", "keep"), days="7", who="Ana", why="load test")
-    yield button("Release", "Shop-pr-2", Answer(press({"action": "stacks"}, find="Shop-pr-2")).button("Release", "Shop-pr-2"))
+    yield button("Keep", "is kept until", on("Shop-pr-5", "keep"), days="7", who="Ana", why="load test")
+    press(on("Shop-pr-6", "keep"), days="7", who="Ana", why="load test")
+    yield button("Release", "Shop-pr-6", Answer(press({"action": "stacks"}, find="Shop-pr-6")).button("Release", "Shop-pr-6"))
     yield replace(button("Save", "Orders", on("Shop-pr-4", "save", resource="Orders")), quiet=QUIET_OF_SAVE)
-    yield button("Tear down, its plan", "Shop-pr-2", on("Shop-pr-2", "askTeardown"))
-    yield button("Tear down", "has started", Answer(press(on("Shop-pr-2", "askTeardown"))).button("Tear down"), confirm="Shop-pr-2")
+    # The button's plan is that of `ebb plan`. A recording would only count how often the function polls for it.
+    plan = Answer(press(on("Shop-pr-2", "askTeardown")))
+    while "still making the plan" in plan.text:
+        plan = Answer(press(plan.button("Show the plan")))
+    yield button("Tear down", "has started", plan.button("Tear down"), confirm="Shop-pr-2")
     yield Case("ebb watch, running", start_and_watch, "Deleted")
     yield ebb("doctor --teardown", "teardown", "doctor", "--teardown")
     yield ebb("unlock", "Shop-pr-1", "unlock", "Shop-pr-1", "--yes")
