@@ -59,6 +59,20 @@ def test_a_version_that_a_pipelines_alias_points_to_goes_with_its_function(app):
     assert name not in [function["FunctionName"] for function in functions.list_functions()["Functions"]]
 
 
+def test_a_trigger_that_no_state_records_is_listed_and_stays(app, ebb):
+    """Lambda keeps such a mapping: https://github.com/hashicorp/terraform/issues/4089"""
+    stack, shared = seed.StackBuilder(app.emulator, "Triggered"), seed.StackBuilder(app.emulator, "Shared")
+    seed.role(stack, "Role")
+    seed.function(stack, "Handler", "Role")
+    queue = shared.arn(seed.queue(shared, "Jobs"))
+    stack.write()
+    functions = stack.client("lambda")
+    mapping = functions.create_event_source_mapping(FunctionName=stack.physical("Handler"), EventSourceArn=queue)["UUID"]
+    assert ebb("destroy", stack.name, "--yes", "--delete-data").code == 0
+    assert mapping in ebb("leftovers", stack.name, "--json").out
+    assert functions.get_event_source_mapping(UUID=mapping)["State"] != "Deleting"
+
+
 def imported(app, name, *, has_queue):
     """Today's `cdkd import` records the `Retain` of the table."""
     stack = seed.StackBuilder(app.emulator, name)

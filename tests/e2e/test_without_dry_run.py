@@ -70,15 +70,3 @@ def test_it_names_the_objects_of_a_bucket_whose_delete_fails_after_it_is_emptied
     app.emulator.remove_faults()
     assert stack.client("s3").list_objects_v2(Bucket=stack.physical("Files"))["KeyCount"] == 0
     assert ran.code == 2 and "Lost for good" in ran.out
-
-
-def test_a_trigger_that_no_state_records_is_listed_and_stays(app, ebb):
-    stack, shared = seed.StackBuilder(app.emulator, "Triggered"), seed.StackBuilder(app.emulator, "Shared")
-    seed.role(stack, "Role")
-    seed.function(stack, "Handler", "Role")
-    queue = shared.arn(seed.queue(shared, "Jobs"))
-    stack.write()
-    functions = stack.client("lambda")
-    mapping = functions.create_event_source_mapping(FunctionName=stack.physical("Handler"), EventSourceArn=queue)["UUID"]
-    assert ebb("destroy", stack.name, "--yes", "--delete-data").code == 0
-    assert mapping in ebb("leftovers", stack.name, "--json").out

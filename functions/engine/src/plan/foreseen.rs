@@ -1,5 +1,5 @@
-//! What a run notes about its deletes, and what binds a teardown to a dry run. A teardown without `plan` notes what its states
-//! tell, and asks AWS nothing for that.
+//! What a run notes about its deletes, and what binds a teardown to a dry run. A teardown asks AWS for that only if it has a
+//! `plan` or stands for its own dry run. Otherwise it notes what its states tell.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,7 @@
-//! Decides whether a run may take its locks. The worker deletes only under a lock, so whoever invokes the functions or starts a
-//! keeper directly has to pass here. Renewals and releases are never checked: a changed parameter must not strand a lock.
+//! Checks that a run was really requested, and is still allowed, before it takes its locks.
+//!
+//! The worker deletes only for a run that holds the lock. So this also stops someone who invokes the planner or starts a keeper by
+//! hand. Renewing and releasing a lock need no such check, because a changed parameter must not leave a stack locked.
 
 use ebb_engine::Guardrails;
 use ebb_model::{Refusal, Request, Result, Run, RunError, RunResult};

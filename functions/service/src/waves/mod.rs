@@ -55,7 +55,7 @@ const TRY_AGAIN_SECONDS: u64 = 15;
 const LONGEST_ERROR: Millis = 10 * 60_000;
 
 /// Plans the next step of a run. After an error that can pass, the answer says to wait, for up to `LONGEST_ERROR`. After any
-/// other, it says to stop. The invocation `began` then.
+/// other, it says to stop. `began` is the start of the Lambda invocation, from which its time limit counts.
 pub(crate) async fn plan(request: &PlanRequest, began: Millis, deps: &PlannerDeps) -> PlanAnswer {
     let run = &request.run;
     let mut warm = std::mem::take(&mut *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
