@@ -37,6 +37,8 @@ pub(super) const TYPES: &[Type] = &[
         .note("scaled to zero and drained first"),
     Type::new("AWS::ECS::TaskDefinition")
         .provider(&["ecs:DeregisterTaskDefinition"])
+        .has_blockers()
+        .note("a log group that it creates in another region is listed as a leftover")
         .gone(&[
             "ClientException~does not exist",
             "ClientException~Unable to describe task definition",

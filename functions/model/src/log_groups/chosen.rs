@@ -1,10 +1,10 @@
 //! The log groups whose names a template has chosen, and which their writer creates if they are missing.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
-use super::{FUNCTION, property};
+use super::{FUNCTION, is_name, property};
+use crate::Row;
 use crate::cdkd::resource::is_true;
-use crate::{Arn, Row, json};
 
 /// The names of the options with which a container's log driver creates a group.
 struct Driver {
@@ -30,21 +30,41 @@ pub(super) fn groups(row: &Row) -> Vec<&str> {
             }
             settings["GroupName"].as_str().into_iter().collect()
         }
-        "AWS::ECS::TaskDefinition" => groups_in_containers(row, "ContainerDefinitions"),
-        "AWS::Batch::JobDefinition" => groups_in_containers(row, "ContainerProperties"),
+        "AWS::ECS::TaskDefinition" | "AWS::Batch::JobDefinition" => {
+            let own_region = row.own_locations().find_map(|location| location.region);
+            let mut groups = created_by_containers(&row.properties);
+            // Here the same name would mean another group. The check of the resource lists the one in the other region.
+            groups.retain(|group| group.region.zip(own_region.as_deref()).is_none_or(|(named, own)| named == own));
+            groups.into_iter().map(|group| group.name).collect()
+        }
         _ => Vec::new(),
     }
 }
 
-/// Returns the log groups that the containers in the property `containers` create in the resource's own region.
-fn groups_in_containers<'a>(row: &'a Row, containers: &str) -> Vec<&'a str> {
-    let own_region = row.physical_id.as_deref().and_then(Arn::parse).map(|arn| arn.region);
-    let group = |container: &'a Value| {
-        let options = &container["LogConfiguration"]["Options"];
-        let driver = DRIVERS.iter().find(|driver| is_true(options.get(driver.creates)))?;
-        // A list of leftovers is for one region, where the same name would mean another group.
-        let is_elsewhere = options[driver.region].as_str().zip(own_region).is_some_and(|(named, own)| named != own);
-        if is_elsewhere { None } else { options[driver.group].as_str() }
-    };
-    json::items(property(row, containers)).iter().filter_map(group).collect()
+/// A log group that the log driver of a container creates.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct ContainerGroup<'a> {
+    pub name: &'a str,
+    pub region: Option<&'a str>,
+}
+
+/// Returns the log groups that the containers of a task definition or a job definition create, each once. A job has its containers
+/// at different depths, depending on whether it has several of them, or several nodes.
+pub fn created_by_containers(properties: &Map<String, Value>) -> Vec<ContainerGroup<'_>> {
+    let (mut open, mut groups) = (Vec::from_iter(properties.values()), Vec::new());
+    while let Some(value) = open.pop() {
+        match value {
+            Value::Array(items) => open.extend(items),
+            Value::Object(members) => open.extend(members.values()),
+            _ => continue,
+        }
+        let options = &value["LogConfiguration"]["Options"];
+        if let Some(driver) = DRIVERS.iter().find(|driver| is_true(options.get(driver.creates)))
+            && let Some(name) = options[driver.group].as_str().filter(|name| is_name(name))
+        {
+            let group = ContainerGroup { name, region: options[driver.region].as_str() };
+            groups.extend((!groups.contains(&group)).then_some(group));
+        }
+    }
+    groups
 }

@@ -8,6 +8,7 @@
 mod chosen;
 mod owner;
 
+pub use chosen::created_by_containers;
 use ebb_catalog::CDK_EKS_CLUSTER;
 pub use owner::LogOwner;
 use serde::{Deserialize, Serialize};
@@ -177,11 +178,16 @@ const AIRFLOW: [(&str, &str); 5] = [
 pub fn written_by(row: &Row) -> Vec<WrittenLog> {
     let mut logs = named_by_aws(row);
     for name in chosen::groups(row) {
-        if !name.is_empty() && name.chars().all(is_name_char) && logs.iter().all(|log| log.name != name) {
+        if is_name(name) && logs.iter().all(|log| log.name != name) {
             logs.push(WrittenLog { name: name.to_owned(), is_used: true, contents: LogContents::Shared });
         }
     }
     logs
+}
+
+/// Says whether a log group can have this name. A mask cannot, and neither can a variable of a log driver.
+fn is_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(is_name_char)
 }
 
 /// Returns the log groups with AWS's own names to which the resource can write, whether or not its settings use them.

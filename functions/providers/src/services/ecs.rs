@@ -5,8 +5,9 @@ mod capacity;
 pub(super) mod service;
 mod workloads;
 
-use futures::future::join3;
+use futures::future::join4;
 
+use super::left_behind::by_ecs_cluster;
 use crate::blockers::Asker;
 use crate::blockers::holders::{awaited, or_unlisted};
 use crate::prelude::*;
@@ -41,18 +42,19 @@ pub(super) async fn has_cluster(name: &str, cx: &Cx<'_>) -> Result<bool> {
     Ok(found.clusters().iter().any(|cluster| cluster.status() != Some("INACTIVE")))
 }
 
-/// Returns the cluster's services and tasks and, in the check, its container instances and capacity providers.
+/// Returns the cluster's services and tasks and, in the check, its container instances, capacity providers and namespace.
 /// A delete learns from AWS's refusal whether the cluster's capacity blocks it, and asks for that only then.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if cx.asker == Asker::Delete {
         return workloads::blockers(r, cx).await;
     }
     name_of(r, "cluster/", cx)?;
-    let (running, instances, providers) =
-        join3(workloads::blockers(r, cx), capacity::instances(r, cx), capacity::providers(r, cx)).await;
+    let (running, instances, providers, namespace) =
+        join4(workloads::blockers(r, cx), capacity::instances(r, cx), capacity::providers(r, cx), by_ecs_cluster(r, cx)).await;
     let mut found = running?;
     found.extend(or_unlisted(instances, cx)?);
     found.extend(or_unlisted(providers, cx)?);
+    found.extend(or_unlisted(namespace, cx)?);
     Ok(found)
 }
 

@@ -1,7 +1,12 @@
 //! What AWS makes for a resource and does not delete with it. Ebb lists it as a leftover, and never deletes it. The certificate's
 //! record is in `acm.rs`, the volumes of instances are in `ec2/instance.rs`, and the canary's function is in `synthetics.rs`.
 
+use ebb_model::is_region;
+use ebb_model::log_groups::{LOG_GROUP, created_by_containers};
+use ebb_model::provider::blockers::Identity;
+
 use super::ec2::security_groups_named;
+use super::tags::partition;
 use crate::prelude::*;
 
 /// Returns the leftover that the recorded `attribute` names, or none if that is missing or masked.
@@ -34,6 +39,44 @@ pub(crate) async fn by_sagemaker_domain<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> 
     let groups = security_groups_named(&names, cx).await?;
     found.extend(groups.iter().map(|id| FoundBlocker::left_behind("the security group", "AWS::EC2::SecurityGroup", id)));
     Ok(found)
+}
+
+/// Returns the log groups that the containers of a task definition or a job definition create in other regions, by their ARNs.
+pub(crate) async fn by_containers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    for group in created_by_containers(&r.properties) {
+        if let Some(region) = group.region.filter(|region| is_region(region) && *region != r.region) {
+            let arn = format!("arn:{}:logs:{region}:{}:log-group:{}", partition(cx), cx.run.account, group.name);
+            found.push(FoundBlocker::left_behind("the log group", LOG_GROUP, &arn));
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the namespace of Service Connect that a cluster has by its name, unless a state records that.
+/// ECS creates a namespace with a new name, which "will remain in Cloud Map and must be deleted separately":
+/// <https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_ClusterServiceConnectDefaultsRequest.html>
+pub(super) async fn by_ecs_cluster<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
+    const TYPES: [&str; 3] = [
+        "AWS::ServiceDiscovery::HttpNamespace",
+        "AWS::ServiceDiscovery::PrivateDnsNamespace",
+        "AWS::ServiceDiscovery::PublicDnsNamespace",
+    ];
+    let named = r.properties.get("ServiceConnectDefaults").and_then(|defaults| defaults["Namespace"].as_str());
+    if named.is_none_or(|name| name.is_empty() || Arn::parse(name).is_some()) {
+        return Ok(Vec::new());
+    }
+    let described = cx.aws.ecs().describe_clusters().clusters(&r.physical_id).send().await?;
+    let arn = described.clusters().iter().find_map(|cluster| cluster.service_connect_defaults()?.namespace());
+    let Some((_, id)) = arn.and_then(|arn| arn.rsplit_once('/')) else { return Ok(Vec::new()) };
+    for resource_type in TYPES {
+        let identity = Identity { resource_type: resource_type.into(), physical_id: id.into() };
+        let is_own = cx.inventory.recorded().await?.iter().any(|recorded| recorded.is(&identity));
+        if is_own || cx.inventory.other_stack(&identity).await?.is_some() {
+            return Ok(Vec::new());
+        }
+    }
+    Ok(vec![FoundBlocker::left_behind("the namespace", TYPES[0], id)])
 }
 
 #[cfg(test)]

@@ -251,6 +251,7 @@ functions! {
             protection(auto_scaling);
         "AWS::Backup::BackupVault" => force(backup::empty) blockers(backup::blockers);
         "AWS::Backup::LogicallyAirGappedBackupVault" => blockers(backup::air_gapped_blockers);
+        "AWS::Batch::JobDefinition" => blockers(left_behind::by_containers);
         "AWS::Budgets::Budget" => delete(budgets::budget);
         "AWS::CertificateManager::Certificate" => delete(acm::certificate) blockers(acm::blockers);
         "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity) blockers(cloudfront::users::identity_blockers);
@@ -268,7 +269,7 @@ functions! {
         "AWS::ECR::Repository" => delete(ecr::repository) current(ecr::current) contents(ecr::contents);
         "AWS::ECS::Cluster" => delete(ecs::cluster) blockers(ecs::blockers);
         "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
-        "AWS::ECS::TaskDefinition" => delete(ecs::task_definition);
+        "AWS::ECS::TaskDefinition" => delete(ecs::task_definition) blockers(left_behind::by_containers);
         "AWS::EKS::Cluster" => blockers(eks::blockers);
         "AWS::EMR::Cluster" => delete(emr::cluster) blockers(emr::left_behind) protection(emr);
         "AWS::EMR::InstanceFleetConfig" => delete(emr::instance_fleet);

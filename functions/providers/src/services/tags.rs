@@ -143,7 +143,7 @@ fn arn_in(cx: &Cx<'_>, service: &str, resource: &str) -> String {
 }
 
 /// Returns the partition of the run's execution, or `aws` if that is no ARN.
-fn partition<'a>(cx: &'a Cx<'_>) -> &'a str {
+pub(super) fn partition<'a>(cx: &'a Cx<'_>) -> &'a str {
     Arn::parse(&cx.run.execution).map_or("aws", |arn| arn.partition)
 }
 

@@ -108,7 +108,9 @@ fn a_group_that_a_project_or_a_container_creates_is_listed_and_needs_a_confirmat
     };
     let awslogs =
         |creates: &str, region: &str| json!({"awslogs-group": SHARED, "awslogs-create-group": creates, "awslogs-region": region});
-    let job = json!({"ContainerProperties": container(&awslogs("true", "us-east-1"))});
+    let creating = container(&awslogs("true", "us-east-1"));
+    let job = |properties: Value| row("AWS::Batch::JobDefinition", "job", "Delete", properties);
+    let tasks = json!({"TaskProperties": [{"Containers": [{}, creating]}]});
     for (writer, expected) in [
         (project("ENABLED"), &[SHARED][..]),
         (project("DISABLED"), &[]),
@@ -117,7 +119,10 @@ fn a_group_that_a_project_or_a_container_creates_is_listed_and_needs_a_confirmat
         (task(awslogs("true", "eu-west-1")), &[]),
         (task(json!({"log_group_name": SHARED, "auto_create_group": "true"})), &[SHARED]),
         (task(json!({"log_group_name": "/ecs/$(ecs_cluster)", "auto_create_group": "true"})), &[]),
-        (row("AWS::Batch::JobDefinition", "job", "Delete", job), &[SHARED]),
+        (job(json!({"ContainerProperties": creating})), &[SHARED]),
+        (job(json!({"EcsProperties": tasks})), &[SHARED]),
+        (job(json!({"NodeProperties": {"NodeRangeProperties": [{"Container": creating}]}})), &[SHARED]),
+        (job(json!({"NodeProperties": {"NodeRangeProperties": [{"EcsProperties": tasks}]}})), &[SHARED]),
     ] {
         let entries = listed(&json!({"resources": {"Writer": writer}}));
         assert_eq!(entries.iter().map(|entry| &*entry.physical_id).collect::<Vec<_>>(), expected, "{writer}");

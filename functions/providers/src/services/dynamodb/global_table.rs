@@ -100,12 +100,14 @@ async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> 
     wait("a replica is being removed")
 }
 
-/// Deletes the scaling targets that the table can have. Returns `None` for an on-demand table, or if earlier calls have tried
-/// all. Scaling targets outlive the table, and a later table with the same name would get them. Cloud Control deletes them with
-/// their policies. Ebb only logs an error, because it says nothing about the table.
+/// Deletes the scaling targets that the table can have. Returns `None` for a table that was deployed on-demand and still
+/// is, or if earlier calls have tried all. Scaling targets outlive the table, and a later table with the same name would get them.
+/// Cloud Control deletes them with their policies.
+/// Ebb only logs an error, because it says nothing about the table.
 async fn delete_scaling_targets(r: &Resource, table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mode = found.billing_mode_summary().and_then(|summary| summary.billing_mode());
-    if mode == Some(&BillingMode::PayPerRequest) {
+    let was_provisioned = r.properties.get("BillingMode").is_some_and(|recorded| recorded == "PROVISIONED");
+    if mode == Some(&BillingMode::PayPerRequest) && !was_provisioned {
         return Ok(None);
     }
     let targets = targets(table, found, cx.aws.region());
@@ -255,6 +257,18 @@ mod tests {
         for _ in 0..9 {
             assert!(is_in_progress(&bench.delete(&script).await));
         }
+        script.assert_done();
+    }
+
+    // DynamoDB does not deregister scaling targets when someone switches a table to on-demand.
+    #[tokio::test]
+    async fn the_scaling_targets_are_also_deleted_if_only_the_record_is_provisioned() {
+        let target = |units| ["ScalableTarget", "table/orders|", units];
+        let (read, write) = (target("ReadCapacityUnits"), target("WriteCapacityUnits"));
+        let script = Script::new().json(DESCRIBE, 200, described("ACTIVE", &[]));
+        let script = script.json(&read, 200, json!({})).json(&write, 200, json!({}));
+        let mut bench = Bench::new("AWS::DynamoDB::GlobalTable", "orders", json!({"BillingMode": "PROVISIONED"}));
+        assert!(is_in_progress(&bench.delete(&script).await));
         script.assert_done();
     }
 

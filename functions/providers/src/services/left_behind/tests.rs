@@ -86,3 +86,37 @@ async fn a_certificate_leaves_its_validation_record_in_a_zone_that_stays() {
     assert_eq!(left(&bench, script()).await, [""; 0]);
     assert_eq!(left(&certificate(json!([{"DomainName": "example.com"}])), script()).await, [""; 0]);
 }
+
+#[tokio::test]
+async fn a_container_leaves_the_log_group_that_it_creates_in_another_region() {
+    let container = |region: &str| {
+        let options = json!({"awslogs-group": "/shop/web", "awslogs-create-group": "true", "awslogs-region": region});
+        json!({"LogConfiguration": {"LogDriver": "awslogs", "Options": options}})
+    };
+    let group = ["AWS::Logs::LogGroup arn:aws:logs:eu-west-1:123456789012:log-group:/shop/web"];
+    for (region, expected) in [("eu-west-1", &group[..]), ("us-east-1", &[]), ("***", &[])] {
+        let containers = json!({"ContainerDefinitions": [container(region), container(region)]});
+        let task = Bench::new("AWS::ECS::TaskDefinition", "arn:aws:ecs:us-east-1:123456789012:task-definition/web:1", containers);
+        let job = Bench::new("AWS::Batch::JobDefinition", "job", json!({"ContainerProperties": container(region)}));
+        for bench in [task, job] {
+            assert_eq!(left(&bench, Script::new()).await, expected, "{region}");
+        }
+    }
+}
+
+/// The answer has the form of `ClusterServiceConnectDefaults` in the API reference of ECS, where the namespace is always an ARN.
+#[tokio::test]
+async fn a_cluster_leaves_the_namespace_that_it_names_and_no_state_records() {
+    const ARN: &str = "arn:aws:servicediscovery:us-east-1:123456789012:namespace/ns-1";
+    let described = json!({"clusters": [{"status": "ACTIVE", "serviceConnectDefaults": {"namespace": ARN}}]});
+    let script = || Script::answers_nothing().answering("DescribeClusters", &described);
+    let cluster =
+        |namespace| Bench::new("AWS::ECS::Cluster", "shop", json!({"ServiceConnectDefaults": {"Namespace": namespace}}));
+    assert_eq!(left(&cluster("shop.local"), script()).await, ["AWS::ServiceDiscovery::HttpNamespace ns-1"]);
+    let (mut own, mut of_other) = (cluster("shop.local"), cluster("shop.local"));
+    own.inventory.add("AWS::ServiceDiscovery::PrivateDnsNamespace", "ns-1", Course::Goes);
+    of_other.inventory.other_stack_ids.push("ns-1".into());
+    for bench in [cluster(ARN), own, of_other] {
+        assert_eq!(left(&bench, script()).await, [""; 0]);
+    }
+}
