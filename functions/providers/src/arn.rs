@@ -34,19 +34,12 @@ pub(crate) fn same_account(resource: &Resource, account: &str) -> Result<(), Del
     }
 }
 
-/// Refuses a resource whose own ARN or URL, recorded in addition to its id, is elsewhere. Here its name can only be that of
-/// another resource.
+/// Refuses a resource whose own ARN or URL, recorded in addition to its id, is elsewhere.
 pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), DeleteError> {
-    let refuse =
-        |code, place: &str| Err(DeleteError::fatal(code, format!("its recorded ARN or URL is in {place}: no delete issued")));
     for location in &resource.locations {
-        if let Some(owner) = location.account.as_deref().filter(|owner| *owner != account) {
-            return refuse(Code::WrongAccount, &format!("account {owner}"));
-        }
-        let region = if ebb_catalog::is_global(&resource.resource_type) { None } else { location.region.as_deref() };
-        if let Some(region) = region.filter(|region| *region != resource.region) {
-            return refuse(Code::WrongRegion, region);
-        }
+        location
+            .check(&resource.resource_type, account, &resource.region)
+            .map_err(|(code, why)| DeleteError::fatal(code, why))?;
     }
     Ok(())
 }

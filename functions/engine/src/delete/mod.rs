@@ -248,6 +248,14 @@ pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'
     if let Err(refusal) = options::check(resource, ctx) {
         return Preflight::Refuses { reason: Code::DeleteOptionUnsupported, message: refusal.message }.into();
     }
+    // A confirmation skips the comparison, but the delete still refuses what has its unique ID under another name.
+    if ctx.run.confirms(resource)
+        && resource.unique_id().is_some()
+        && let Err(renamed) = provider.current(resource, ctx).await
+        && renamed.reason == Code::Renamed
+    {
+        return after_error(renamed).into();
+    }
     let call = Call { provider, resource, ctx };
     let protection = match call.compare(&CallbackContext::default()).await {
         Ok(()) if !ctx.run.options.remove_protection && can_be_protected(&resource.resource_type) => {

@@ -462,3 +462,15 @@ impl Inventory for NoInventory {
         true
     }
 }
+
+#[test]
+fn a_confirmation_does_not_hide_from_the_check_that_a_database_was_renamed() {
+    for (found, is_refused) in [(Code::Renamed, true), (Code::Denied, false)] {
+        let mut bench = Bench::new("AWS::RDS::DBInstance", json!({}));
+        bench.run.confirm_resources = vec!["R".into()];
+        bench.resource.attributes.insert("DbiResourceId".into(), json!("db-1"));
+        *bench.provider.current.lock().unwrap() = Some(Err(DeleteError::fatal(found, "no")));
+        let expected = if is_refused { Preflight::Refuses { reason: found, message: "no".into() } } else { Preflight::Clear };
+        assert_eq!(now(check(&bench.provider, &bench.resource, &bench.ctx())).preflight, expected);
+    }
+}

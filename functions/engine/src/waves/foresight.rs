@@ -10,7 +10,7 @@ use ebb_model::{Caution, Code, text};
 use super::{blocked, frontier};
 use crate::retention::causes::plan_state::PlanState;
 use crate::retention::causes::shared;
-use crate::{ResourceRecord, RunRecord, Status};
+use crate::{Node, ResourceRecord, RunRecord, Status};
 
 /// In a dry run, after its checks: settles everything that the teardown would leave. A guarded resource stays `Waiting`, with its
 /// guard.
@@ -29,6 +29,30 @@ pub(super) fn forecast(state: &mut PlanState<'_>) {
     });
     let uncertain: Vec<String> = uncertain.collect();
     state.record.warn_all(Caution::MayFail, uncertain);
+}
+
+/// Fails the resources whose own ARN or URL is in another account or region. Their workers would do the same, but a plan does not
+/// check every type. A run for leftovers does.
+pub(super) fn settle_elsewhere(state: &mut PlanState<'_>) {
+    if state.record.run.is_of_leftovers() {
+        return;
+    }
+    let mut has_settled = false;
+    for (node, Node { row, .. }) in state.graph.nodes().iter().enumerate() {
+        let gets_call = |row: &ResourceRecord| row.would_be_deleted() && row.shared.is_none() && !row.goes_with_target;
+        if row.is_nested_stack() || !state.row(node).is_some_and(gets_call) {
+            continue;
+        }
+        let run = &state.record.run;
+        let refusal = row.own_locations().find_map(|at| at.check(&row.resource_type, &run.account, &run.region).err());
+        if let Some((code, why)) = refusal {
+            state.settle(node, Status::Failed, code, why);
+            has_settled = true;
+        }
+    }
+    if has_settled {
+        blocked::settle(state, false);
+    }
 }
 
 /// Settles what its delete would leave, because it has no address or is not the recorded resource any more. A run without a plan

@@ -55,6 +55,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
             return answer;
         }
         if !has_begun {
+            foresight::settle_elsewhere(state);
             bound::judge_checks(state);
             if state.record.run.is_own_plan {
                 foresight::settle_compared(state);

@@ -1,4 +1,4 @@
-//! The plans for the sample states, if every delete takes equally long. The snapshots were reviewed by hand.
+//! The plans for the sample states, if every delete takes equally long.
 
 use std::collections::BTreeMap;
 

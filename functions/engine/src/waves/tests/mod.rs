@@ -74,8 +74,11 @@ struct Bench {
 }
 
 impl Bench {
-    /// Before the first plan.
-    fn from_graph(graph: Graph, run: Run) -> Self {
+    /// Before the first plan. The run is in the account and the region of the resources, which differ between the samples.
+    fn from_graph(graph: Graph, mut run: Run) -> Self {
+        let locations = || graph.nodes().iter().flat_map(|node| node.row.own_locations());
+        run.account = locations().find_map(|location| location.account).unwrap_or(run.account);
+        run.region = locations().find_map(|location| location.region).unwrap_or(run.region);
         let stacks: BTreeMap<String, String> = graph.nodes().iter().map(|n| (n.stack.clone(), "digest".to_owned())).collect();
         let record = begin(run, &graph, stacks, Vec::new(), T);
         let critical_path = CriticalPath::from_graph(&graph);

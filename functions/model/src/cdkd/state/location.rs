@@ -6,7 +6,7 @@ use serde_json::value::RawValue;
 
 use super::Row;
 use crate::json::members::Pairs;
-use crate::{Arn, is_account, is_region};
+use crate::{Arn, Code, is_account, is_region};
 
 /// An ARN can lack either part, and cdkd has written `unknown` for them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +23,17 @@ impl Location {
         let account = is_account(account).then(|| account.to_owned());
         let region = is_region(region).then(|| region.to_owned());
         (account.is_some() || region.is_some()).then_some(Location { account, region })
+    }
+
+    /// Refuses a resource of this type whose own ARN or URL has this location, unless that fits the `account` and the `region`.
+    /// Its name can only be that of another resource there.
+    pub fn check(&self, resource_type: &str, account: &str, region: &str) -> Result<(), (Code, String)> {
+        let refuse = |code, place: &str| Err((code, format!("its recorded ARN or URL is in {place}: no delete issued")));
+        match (self.account.as_deref(), self.region.as_deref()) {
+            (Some(owner), _) if owner != account => refuse(Code::WrongAccount, &format!("account {owner}")),
+            (_, Some(other)) if other != region && !ebb_catalog::is_global(resource_type) => refuse(Code::WrongRegion, other),
+            _ => Ok(()),
+        }
     }
 
     /// Says whether it has both this account and this region. A missing part does not match.
