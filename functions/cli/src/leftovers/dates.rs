@@ -29,7 +29,7 @@ pub(super) fn outlook(left: &Leftover) -> Statement {
         Some(Next::Stays { .. }) if ebb_catalog::parts::is_deployment(&left.entry.resource_type) => {
             "never: goes with its API".to_owned()
         }
-        Some(Next::Stays { .. }) if left.entry.cause == Some(LeftBy::NeededByStack) => "never: left for another stack".to_owned(),
+        Some(Next::Stays { .. }) if left.entry.cause == Some(LeftBy::NeededByStack) => "never: it was in use".to_owned(),
         Some(Next::Stays { .. }) => "never".to_owned(),
         Some(Next::Unknown) | None => "not known".to_owned(),
     };

@@ -9,6 +9,7 @@ pub mod fate;
 pub mod final_snapshot;
 mod late_needs;
 mod log_order;
+mod reach;
 mod references;
 mod remnants;
 mod rules;
@@ -30,6 +31,7 @@ use log_order::LogOrder;
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
+pub(crate) use reach::reached;
 pub(crate) use references::walk as walk_properties;
 
 use crate::Fate;

@@ -19,7 +19,7 @@ pub enum LeftBy {
     SparedLogs,
     /// Data that stays needed the resource.
     NeededByData,
-    /// Another stack or the state bucket needed the resource.
+    /// Something outside its stack needed the resource: another stack, the state bucket, or a user in AWS.
     NeededByStack,
     DeletionPolicy,
     FinalSnapshot,

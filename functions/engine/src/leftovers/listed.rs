@@ -125,13 +125,7 @@ impl LeftoversOfRun {
 
 /// Says whether a path of `edges` leads from `from` to `to`.
 fn reaches(edges: &[BTreeSet<usize>], from: usize, to: usize) -> bool {
-    let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
-    while let Some(node) = next.pop() {
-        if seen.insert(node) {
-            next.extend(&edges[node]);
-        }
-    }
-    seen.contains(&to)
+    crate::graph::reached(vec![from], |node| edges[node].iter().copied()).contains(&to)
 }
 
 impl RunRecord {

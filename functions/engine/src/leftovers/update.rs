@@ -278,7 +278,10 @@ fn not_deleted(record: &RunRecord, orphan: &ResourceAddress, why: &str) -> Entry
 
 /// Makes the entry for a blocker that stays, or for something that a delete has left behind.
 fn left_behind(record: &RunRecord, Behind { id, resource_type, physical_id, why }: &Behind) -> Entry {
-    Entry { cause: Some(LeftBy::LeftBehind), ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
+    // The checks come before the first delete, so a handler may have deleted since what they have found.
+    let is_handler = |name: &str| ebb_catalog::is_custom_resource(name) && ebb_catalog::helpers::find(name).is_none();
+    let unverified = record.resources.values().any(|row| row.status == Status::Deleted && is_handler(&row.resource_type));
+    Entry { cause: Some(LeftBy::LeftBehind), unverified, ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
 }
 
 fn entry_for_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
@@ -308,6 +311,8 @@ fn entry_for_candidate(record: &RunRecord, candidate: &Candidate) -> Entry {
 fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let new_entry = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
     match row.status {
+        // The state of its whole is its trace.
+        Status::Retained if row.left_to.is_some() => None,
         // The other stack's state is the trace of a shared resource.
         Status::Retained
             if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>

@@ -131,11 +131,5 @@ pub(crate) fn retain(record: &mut RunRecord, graph: &Graph, node: usize, why: &s
 
 /// Says whether the graph deletes `from` before `to`.
 pub(crate) fn reaches(graph: &Graph, from: usize, to: usize) -> bool {
-    let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
-    while let Some(node) = next.pop() {
-        if seen.insert(node) {
-            next.extend(graph.needs(node));
-        }
-    }
-    seen.contains(&to)
+    crate::graph::reached(vec![from], |node| graph.needs(node).iter().copied()).contains(&to)
 }

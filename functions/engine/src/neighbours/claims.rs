@@ -16,7 +16,7 @@ use ebb_model::{Row, StateDoc};
 use foldhash::HashSet;
 
 use super::admitted::Admitted;
-use super::needs::{How, Needable, Uses};
+use super::needs::{How, Needable, Retained, Uses};
 use crate::neighbours::read::Read;
 use crate::record::Exports;
 use crate::{Node, StateSummary};
@@ -39,6 +39,8 @@ pub struct Claims {
 pub struct Overlap {
     /// Resources of the stack (`stack/LogicalId`), each with the neighbour's logical id.
     pub shared: BTreeMap<String, String>,
+    /// For each of these, whether it outlasts the neighbour's teardown.
+    pub retained_there: BTreeMap<String, Retained>,
     /// The ID of an exported resource that the neighbour needs, and the resource of the neighbour that does.
     pub used: Option<(String, String)>,
     /// Everything that the neighbour names.
@@ -139,12 +141,17 @@ impl Claims {
     /// Compares the parsed state of a neighbour in `region`, and returns what it shares, needs, fills and has access to.
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
         let mut shared = BTreeMap::new();
+        let mut retained_there = BTreeMap::new();
         let mut filled = BTreeMap::new();
         let mut admitted = BTreeMap::new();
         for row in neighbour.rows() {
             filled.extend(self.filled_by(&row));
             for identity in [identities(&row, region), inline_parts::within(&row)].concat() {
-                shared.extend(self.resources.get(&identity).into_iter().flatten().map(|id| (id.clone(), row.logical_id.clone())));
+                for id in self.resources.get(&identity).into_iter().flatten() {
+                    shared.insert(id.clone(), row.logical_id.clone());
+                    let known = retained_there.entry(id.clone()).or_insert(Retained::No);
+                    *known = Retained::from_row(&row).max(*known);
+                }
                 admitted.extend(self.admitted.stores_of(&identity).map(|id| (id.clone(), row.logical_id.clone())));
             }
         }
@@ -153,7 +160,7 @@ impl Claims {
         let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
         let orphans = orphans.flatten().cloned().collect();
         let overlap = self.with_exports(shared, self.needable.used_by(neighbour, region));
-        Overlap { reads_outputs, orphans, filled, admitted, ..overlap }.with_names_in(neighbour)
+        Overlap { retained_there, reads_outputs, orphans, filled, admitted, ..overlap }.with_names_in(neighbour)
     }
 
     /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so

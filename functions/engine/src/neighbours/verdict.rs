@@ -78,8 +78,13 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
     let judge = Judge::new(run, exports, seen);
     judge.refuse_twins(nodes)?;
     let mut verdict = NeighbourVerdict { admitted: judge.admitted(), ..NeighbourVerdict::default() };
+    let mut deleted_by_last = BTreeMap::new();
     for neighbour in seen {
         for (id, row) in neighbour.overlap.shared.iter().chain(&neighbour.overlap.filled) {
+            if run.dry_run && judge.gives_up(neighbour, id) {
+                deleted_by_last.insert(id, judge.row_of(neighbour, row));
+                continue;
+            }
             // A neighbour whose state was parsed replaces one whose text was only searched.
             if neighbour.is_parsed || !verdict.shared.contains_key(id) {
                 verdict
@@ -112,6 +117,11 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
     verdict.warnings = warned.values().take(NAMED).map(|found| judge.warning(found)).collect();
     if warned.len() > NAMED {
         verdict.warnings.push(format!("other stacks name {} more resources that this teardown deletes", warned.len() - NAMED));
+    }
+    let is_deleted = |id: &String| !verdict.shared.contains_key(id) && nodes.iter().any(|n| n.id == *id && n.fate.is_deleted());
+    for (id, other) in deleted_by_last.into_iter().filter(|(id, _)| is_deleted(id)).take(NAMED) {
+        let id = text::display(id);
+        verdict.warnings.push(format!("{other} records {id}, too. The stack whose teardown comes last deletes it"));
     }
     Ok(verdict)
 }
@@ -282,6 +292,11 @@ impl<'a> Judge<'a> {
     /// it.
     fn goes_too(&self, other: &Seen) -> bool {
         other.goes_too && other.is_parsed && self.protection(other).is_none()
+    }
+
+    /// Says whether `other`, which records the resource `id`, is torn down with the run and does not retain it.
+    fn gives_up(&self, other: &Seen, id: &str) -> bool {
+        other.overlap.retained_there.get(id).is_some_and(|retained| !retained.is_with(&self.run.options)) && self.goes_too(other)
     }
 
     /// Says whether `other` is under the run's prefix, in any region.

@@ -243,6 +243,8 @@ pub struct ResourceRecord {
     /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
     /// a retained part that AWS deletes with its whole.
     pub goes_with_target: bool,
+    /// For a retained part in a nested stack: the resource (`stack/LogicalId`) of another state with which AWS deletes it.
+    pub left_to: Option<String>,
     /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
     pub is_remnant: bool,
     pub foreseen: Foreseen,
@@ -279,10 +281,14 @@ pub enum Existence {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
 pub struct Shared {
     /// The logical id there and the stack, display-safe.
     pub with: String,
     pub stage: SharedStage,
+    /// If the other stack does not record the resource itself: the one (`stack/LogicalId`) that it records and this is a part of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub part_of: Option<String>,
 }
 
 /// How far a stack has given up a resource that another one records, too.

@@ -26,6 +26,8 @@ pub struct Remains {
     pub adoptable: BTreeSet<String>,
     /// The stacks to tear down before a container of this one can be deleted, in their order.
     pub occupants: Vec<User>,
+    /// In a dry run: whether this stack uses one of them, which then cannot be torn down first.
+    pub needs_occupant: bool,
     /// In a dry run: the resources (`stack/LogicalId`) that it would delete, and at which an earlier teardown has failed.
     pub failed_before: BTreeSet<String>,
 }

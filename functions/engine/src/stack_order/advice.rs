@@ -25,19 +25,28 @@ impl Asked {
 
     /// Returns the stacks that use it in turn, as a refusal of `run` names them. The run's own stack is not among them.
     pub fn users(&self, run: &Run) -> Vec<User> {
+        let mut users = self.all_users(run);
+        users.retain(|user| !user.is_same(&own_stack(run)));
+        users
+    }
+
+    /// Says whether its teardown would be refused for the sake of the run's own stack.
+    pub fn is_used_by(&self, run: &Run) -> bool {
+        self.all_users(run).iter().any(|user| user.is_same(&own_stack(run)))
+    }
+
+    fn all_users(&self, run: &Run) -> Vec<User> {
         let seen_from_run = |user: &User| User {
             prefix: user.prefix.as_ref().or(self.user.prefix.as_ref()).filter(|prefix| **prefix != run.prefix).cloned(),
             by_name: user.by_name || self.user.by_name,
             ..user.clone()
         };
-        let own = User { stack: root_of(&run.stack).to_owned(), region: run.region.clone(), ..User::default() };
-        self.used_by()
-            .into_iter()
-            .flat_map(|used_by| &used_by.stacks)
-            .map(seen_from_run)
-            .filter(|user| !user.is_same(&own))
-            .collect()
+        self.used_by().into_iter().flat_map(|used_by| &used_by.stacks).map(seen_from_run).collect()
     }
+}
+
+fn own_stack(run: &Run) -> User {
+    User { stack: root_of(&run.stack).to_owned(), region: run.region.clone(), ..User::default() }
 }
 
 /// Returns the stacks, each after those that use it, and marks those whose own teardown stays refused.

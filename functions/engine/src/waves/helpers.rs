@@ -15,10 +15,11 @@ use std::collections::BTreeSet;
 use ebb_catalog::helpers::Helper;
 use ebb_model::{Caution, Code, Millis, Reason, Remedy, Row, text};
 
+use crate::graph::reached;
 use crate::retention::causes::after_calls;
 use crate::retention::causes::plan_state::PlanState;
 use crate::retention::needs::{Link, Links};
-use crate::{Graph, ResourceRecord, Status, TaskOutcome, TaskResult};
+use crate::{Graph, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
@@ -151,9 +152,33 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
     let why = "a stage of its API still serves it";
     state.set(part, Status::Waiting);
     state.settle(part, Status::Retained, Code::StillNeeded, why);
-    let warning = format!("{} stays, because {why}", state.id(part));
-    state.record.warn(Caution::NotDeleted, &warning);
+    // A nested stack cannot wait for the API of its parent, so its state gives the deployment up.
+    let api = state.links.from(part, Link::Parent).into_iter().find(|&api| state.row(api).is_some_and(goes));
+    if api.is_none() {
+        let warning = format!("{} stays, because {why}", state.id(part));
+        state.record.warn(Caution::NotDeleted, &warning);
+    }
+    let left_to = api.map(|api| state.id(api).to_owned());
+    if let Some(row) = state.row_mut(part) {
+        row.left_to = left_to;
+    }
     true
+}
+
+/// Counts each part as deleted that was left to the delete of its whole, once that has succeeded. The graph lacks both by then.
+pub(super) fn end_parts_left_to_wholes(record: &mut RunRecord) {
+    let is_deleted = |id: &String| record.resources.get(id).is_some_and(|whole| whole.status == Status::Deleted);
+    let mut ended = Vec::new();
+    for (part, row) in &record.resources {
+        ended.extend(row.left_to.clone().filter(is_deleted).map(|whole| (part.clone(), whole)));
+    }
+    for (part, whole) in ended {
+        record.reopen(&part);
+        let Some(row) = record.resources.get_mut(&part) else { continue };
+        row.message = Some(text::display(&format!("it was in use, and AWS deleted it with {whole}")));
+        let changed = row.change(Status::Deleted, record.at);
+        record.stop_if_illegal(&part, changed);
+    }
 }
 
 /// Returns the resources that have to wait, because a part that still exists may use them until its whole is gone. A stage, for
@@ -172,17 +197,6 @@ pub(super) fn used_by_waiting_parts(state: &PlanState<'_>) -> BTreeSet<usize> {
         return BTreeSet::new();
     }
     &reached(parts, |node| graph.later(node)) - &reached(targets, |node| graph.earlier(node))
-}
-
-/// Returns these nodes, and all that `next` leads to from them.
-fn reached<I: Iterator<Item = usize>>(mut open: Vec<usize>, next: impl Fn(usize) -> I) -> BTreeSet<usize> {
-    let mut found = BTreeSet::new();
-    while let Some(node) = open.pop() {
-        if found.insert(node) {
-            open.extend(next(node));
-        }
-    }
-    found
 }
 
 /// Settles the resources whose targets are settled. Returns whether there was one.

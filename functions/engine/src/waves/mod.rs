@@ -123,6 +123,7 @@ pub fn advance(
         held_if_retained::note(&mut state);
     }
     (record.answer, record.resources) = (answer, resources);
+    helpers::end_parts_left_to_wholes(&mut record);
     // Without its facts, no later run could delete what this plan has retained.
     if has_retained || has_answers {
         note_facts(&mut record, graph);

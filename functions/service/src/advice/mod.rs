@@ -13,6 +13,7 @@ use std::collections::BTreeSet;
 
 use ebb_engine::Guardrails;
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::record::Remains;
 use ebb_engine::stack_order::advice::{Asked, in_order, with_answers};
 use ebb_model::cause::refusal::{Choice, UsedBy, User};
 use ebb_model::{Result, Run, RunError, RunResult, text};
@@ -43,7 +44,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 }
 
 /// Tries the advice of the `refusal`, and returns it without the advice that would be refused in its turn.
-async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let mut refusal = cycle::advise(at, refusal).await;
     if let Some(used_by) = &mut refusal.used_by {
         for member in &mut used_by.together {
@@ -103,16 +104,19 @@ async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunErro
     }
 }
 
-/// Returns the stacks to tear down, in order, so that the `occupants` leave the containers of the run. The list is empty if they
-/// are too many for an output.
-pub(crate) async fn before_containers(at: Neighbourhood<'_>, occupants: &BTreeSet<User>) -> Vec<User> {
+/// Notes the stacks to tear down, in order, so that the `occupants` leave the containers of the run. It notes none if they are too
+/// many for an output.
+pub(crate) async fn note_occupants(at: Neighbourhood<'_>, occupants: &BTreeSet<User>, remains: &mut Remains) {
     let mut users: Vec<User> = occupants.iter().cloned().collect();
     users.dedup_by(|one, other| one.is_same(other));
     if users.len() > MOST_STACKS {
-        return Vec::new();
+        return;
     }
     let asked = ask_users(at, users).await;
-    if asked.len() > MOST_STACKS { Vec::new() } else { in_order(at.run, &asked) }
+    if asked.len() <= MOST_STACKS {
+        remains.occupants = in_order(at.run, &asked);
+        remains.needs_occupant = at.run.dry_run && asked.iter().any(|one| one.is_used_by(at.run));
+    }
 }
 
 /// Surveys the `users` of the run's stack, and the stacks that refuse these in turn.

@@ -31,7 +31,7 @@ use ebb_model::{Caution, Code, Result, RunError, RunResult};
 use ebb_store::record::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
-use crate::advice::before_containers;
+use crate::advice::note_occupants;
 use crate::guardrails::extended_rights;
 use crate::handlers::planner::PlannerDeps;
 use crate::marks::{kms_keys, remember, stale_marks};
@@ -111,7 +111,7 @@ pub(crate) async fn make(
     // 4. Only now is it clear what the next deployment of this stack may adopt, and which keys stay for the data of neighbours.
     record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
     remember::keys_of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
-    record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
+    Box::pin(note_occupants(at, &neighbours.verdict.occupants, &mut record.remains)).await;
 
     // 5. A nested stack whose state cannot be used fails, unless it stays anyway.
     fail_broken(&mut record, findings.broken);
@@ -142,6 +142,7 @@ pub(crate) async fn make(
         };
         choices::offer_confirmations(&mut record, &graph, is_needed);
         Box::pin(saved_leftovers::offer(at, &mut record, &needed_outside, &gone)).await?;
+        Box::pin(foresee::warn_of_legacy_states(at, &mut record, files, &neighbours.states)).await?;
     }
 
     // 9. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.

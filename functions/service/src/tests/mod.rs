@@ -29,5 +29,6 @@ mod shared_folders;
 mod shown_needs;
 mod stays_whole;
 mod sweep;
+mod true_plans;
 mod unreadable_owner;
 mod waves;

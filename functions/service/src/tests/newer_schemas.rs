@@ -37,7 +37,9 @@ async fn fates(stack: (&str, &Value), neighbour: (&str, &Value)) -> Value {
     Segment::new(&fixture, run.clone()).plan().await;
     let record = fixture.record(&run);
     let resources: BTreeMap<_, _> = record.resources.iter().map(|(id, row)| (id, json!([row.status, row.message]))).collect();
-    json!({"refusal": record.run_error.map(|refusal| refusal.message), "resources": resources, "warnings": record.warnings})
+    // Its advice differs, because no teardown of a neighbour with an unknown schema can be advised.
+    let refusal = record.run_error.map(|refusal| json!([refusal.run_result, refusal.refusal, refusal.used_by.map(|by| by.uses)]));
+    json!({"refusal": refusal, "resources": resources, "warnings": record.warnings})
 }
 
 #[tokio::test(start_paused = true)]

@@ -28,6 +28,7 @@ use ebb_store::record::StoredRecord;
 use ebb_store::record::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::{lock, record};
 
+use crate::advice;
 use crate::finish::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
 use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again, old_versions};
@@ -312,7 +313,10 @@ impl Planner<'_> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
         let survey = async {
-            let survey = survey_without(self.at(), &self.deps.guardrails, true, gone).await?;
+            let survey = match survey_without(self.at(), &self.deps.guardrails, true, gone).await {
+                Err(refusal) => return Err(Box::pin(advice::tried(self.at(), refusal)).await),
+                Ok(survey) => survey,
+            };
             if let Some(survey) = &survey {
                 Box::pin(check_under_lock(self.at(), survey)).await?;
             }

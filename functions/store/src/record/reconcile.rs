@@ -156,7 +156,7 @@ impl OneState<'_> {
         let file = match files.known.get(stack) {
             Some((digest, _)) if *digest == self.digests.after => return Ok(Vec::new()),
             Some((digest, file)) if *digest == self.digests.before => file,
-            Some(_) => return Err(self.conflict("the state is not the one this run wrote")),
+            Some(_) => return Err(self.conflict("someone else has changed the state during this run")),
             None => return Err(self.conflict("the state does not exist any more")),
         };
         let body = Bytes::from(trimmed(&file.doc, self.record, &self.key));
@@ -234,7 +234,7 @@ impl OneState<'_> {
             file.layout == Layout::Legacy || digest == self.digests.after || digest == self.digests.before
         };
         if !file.as_ref().is_none_or(is_ours) {
-            return Err(self.conflict("the state is not the one this run wrote"));
+            return Err(self.conflict("someone else has changed the state during this run"));
         }
         let mut warnings = Vec::new();
         for (ledger, etag) in state_file::ledgers(key).iter().zip(last.ledger_etags) {

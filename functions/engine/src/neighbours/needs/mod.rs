@@ -65,16 +65,19 @@ impl Use {
 
     /// Returns a use by the neighbour's resource `row`, which also says whether that outlasts its own teardown.
     fn by(row: &Row, how: How) -> Use {
-        let retained = match Fate::recorded(row) {
-            fate if fate.is_retained_by_request() => Retained::Always,
-            fate if fate.is_retained() => Retained::ByPolicy,
-            _ => Retained::No,
-        };
-        Use { by: row.logical_id.clone(), retained, ..Use::without_user(how) }
+        Use { by: row.logical_id.clone(), retained: Retained::from_row(row), ..Use::without_user(how) }
     }
 }
 
 impl Retained {
+    pub(super) fn from_row(row: &Row) -> Retained {
+        match Fate::recorded(row) {
+            fate if fate.is_retained_by_request() => Retained::Always,
+            fate if fate.is_retained() => Retained::ByPolicy,
+            _ => Retained::No,
+        }
+    }
+
     /// Whether a teardown with these options retains it. The stacks of a cycle are torn down with the same options.
     pub(super) fn is_with(self, options: &Options) -> bool {
         self == Retained::Always || self == Retained::ByPolicy && !options.delete_retained

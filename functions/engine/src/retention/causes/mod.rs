@@ -103,6 +103,9 @@ impl<'a> Causes<'a> {
         doubts::retain(record, graph, &doubtful);
         let askable = retain_for_marks(record, graph, self.marked);
         retain_bucket_key(record, graph, &self.bucket_key);
+        if record.run.dry_run && !record.run.is_of_leftovers() {
+            shared::foresee_in(record, graph);
+        }
         askable
     }
 }

@@ -52,11 +52,26 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     }
 }
 
+/// Settles the shared resources of a dry run. Like a teardown, it does so after all other causes, which may have retained what
+/// these resources use.
+pub(crate) fn foresee_in(record: &mut RunRecord, graph: &Graph) {
+    if record.resources.values().all(|resource| resource.shared.is_none()) {
+        return;
+    }
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
+    foresee(&mut PlanState::new(record, &mut resources, graph, &critical_path));
+    record.resources = resources;
+}
+
 /// Settles the shared resources as the end of the run would, if the neighbours stay as they are.
 pub(crate) fn foresee(state: &mut PlanState<'_>) {
     for &node in state.graph.by_id() {
         let Some(shared) = state.row(node).and_then(|row| row.shared.as_ref()) else { continue };
-        update(state, node, Some(&Neighbour { name: shared.with.clone(), is_certain: true }));
+        let name = shared.with.clone();
+        update(state, node, Some(&Neighbour { name: name.clone(), is_certain: true }));
+        if state.status(node) == Some(Status::Waiting) {
+            decide(state, node, &name);
+        }
     }
 }
 
@@ -68,11 +83,10 @@ pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
 /// Notes which `neighbour` records the resource, if any, and settles the resource if that is already possible. A resource whose
 /// delete has begun does not change.
 fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>) {
-    let dry_run = state.record.run.dry_run;
     let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.preflight;
     let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
     let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
-    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage });
+    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage, part_of: None });
     // The result of its preflight check is not applied yet. The next check of the neighbours decides.
     if resource.preflight {
         return;
@@ -85,7 +99,7 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     } else if ebb_catalog::is_custom_resource(&state.graph.nodes()[node].row.resource_type) {
         // Its handler would empty the neighbour's bucket.
         leave(state, node, format!("its handler is not called, because {name} records the bucket, too"));
-    } else if dry_run || stage == SharedStage::GivenUp {
+    } else if stage == SharedStage::GivenUp {
         decide(state, node, name);
     }
 }
@@ -123,8 +137,9 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
     for part in staying(state, whole, HowItStays::HandedOver) {
+        let part_of = Some(state.id(whole).to_owned());
         let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
-        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default() });
+        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), part_of });
         // During the preflight check of the whole, nothing is decided yet.
         if state.status(whole) != Some(Status::InFlight) {
             leave(state, part, reason.clone());

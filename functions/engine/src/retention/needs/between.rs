@@ -83,12 +83,10 @@ pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) ->
     match how {
         How::StateKey => Consequence::Retain,
         How::Notifications => Consequence::OwnEntriesOnly,
+        // Waiting would not free the key, and two stacks that retain data with each other's keys would wait for ever.
+        How::DataKey if goes_too && other.retains_user && !named.is_retained => Consequence::Retain,
         // A dry run counts the other stack as gone. In a teardown, its keys and containers stay in the state until it really is.
-        How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
-            // Waiting would not free the key, and two stacks that retain data with each other's keys would wait for ever.
-            How::DataKey if other.retains_user => Consequence::Retain,
-            _ => Consequence::Hold,
-        },
+        How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => Consequence::Hold,
         How::Property | How::DataKey | How::Contents if goes_too && run.dry_run && !named.is_retained => Consequence::Warn,
         _ if goes_too => Consequence::Delete,
         How::Policy if named.is_store && !named.is_confirmed => Consequence::Retain,

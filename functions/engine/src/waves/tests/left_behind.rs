@@ -1,9 +1,11 @@
-//! A delete that leaves more behind than the run record has room for.
+//! What a delete leaves behind, as its check has found it.
 
-use ebb_model::provider::blockers::{Blocker, Class, Permits, check};
+use ebb_model::provider::blockers::{Blocker, Class, Identity, Permits, check};
 use serde_json::json;
 
-use super::{Bench, CLEAR};
+use super::defaults::succeeds;
+use super::{Bench, CLEAR, TOKEN};
+use crate::leftovers::Update;
 use crate::{TaskOutcome, TaskResult};
 
 #[test]
@@ -20,5 +22,21 @@ fn the_run_warns_of_what_the_list_of_leftovers_lacks() {
         let warning = bench.record.warnings.iter().find(|warning| warning.contains("list of leftovers"));
         assert_eq!(warning.is_some(), expected.is_some(), "{warning:?}");
         assert!(warning.zip(expected).is_none_or(|(warning, words)| warning.contains(words)), "{warning:?}");
+    }
+}
+
+#[test]
+fn what_a_custom_resource_may_have_deleted_since_the_check_is_listed_as_unverified() {
+    for (custom, unverified) in [("Custom::AWS", true), ("Custom::S3AutoDeleteObjects", false)] {
+        let rows =
+            json!([["Function", "AWS::Lambda::Function"], ["Custom", custom, null, {"ServiceToken": TOKEN}, ["Function"]]]);
+        let identity = Some(Identity { resource_type: "AWS::Lambda::EventSourceMapping".into(), physical_id: "1".into() });
+        let mapping = [Blocker { name: "the mapping".into(), class: Class::LeftBehind, identity, explanation: None }];
+        let ended = Bench::new(rows).finished(|task| {
+            let is_its_check = task.is_preflight() && task.id == "S/Function";
+            TaskResult { blockers: is_its_check.then(|| check(&mapping, Permits::default()).blockers), ..succeeds(task) }
+        });
+        let left = Update::from_record(&ended.record).left;
+        assert_eq!(left.iter().find(|entry| entry.physical_id == "1").unwrap().unverified, unverified, "{custom}");
     }
 }

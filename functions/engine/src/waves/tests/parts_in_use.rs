@@ -5,9 +5,11 @@ use ebb_model::provider::progress::PassingError;
 use ebb_model::{CallbackContext, Reason, Remedy};
 use serde_json::{Value, json};
 
-use super::{API, Bench};
+use super::{API, Bench, run};
+use crate::graph::testing::rows_in;
+use crate::leftovers::Update;
 use crate::record::PlanNext;
-use crate::{Status, TaskOutcome, TaskResult};
+use crate::{CriticalPath, Graph, Status, TaskOutcome, TaskResult};
 
 fn deployment() -> Value {
     json!(["Deployment", "AWS::ApiGateway::Deployment", "d3pl0y", {"RestApiId": "a1b2c3d4e5"}])
@@ -58,6 +60,25 @@ fn a_deployment_stays_with_a_warning_on_an_api_that_outlives_the_stack() {
 }
 
 #[test]
+fn a_deployment_in_a_nested_stack_ends_with_the_api_of_the_parent_and_is_no_leftover() {
+    for (outcome, expected) in [(TaskOutcome::Deleted, Status::Deleted), (TaskOutcome::Failed, Status::Retained)] {
+        let parent = json!([["Api", API, "a1b2c3d4e5"], ["Child", "AWS::CloudFormation::Stack", null, {}, ["Api"]]]);
+        let nodes = [rows_in("S", parent.clone()), rows_in("S~Child", json!([deployment()]))].concat();
+        let mut bench = Bench::from_graph(Graph::build(nodes).unwrap(), run(json!({})));
+        bench.plan_after_checks();
+        let refused = bench.result("S~Child/Deployment", TaskOutcome::Failed);
+        bench.plan(&[TaskResult { remedy: Some(Remedy::EndUse), ..refused }]);
+        assert_eq!((bench.wave(), bench.record.stacks["S~Child"].removed), (vec!["Api".to_owned()], true));
+        assert_eq!(Update::from_record(&bench.record).left, []);
+        // The state of the nested stack is deleted, so the next graph lacks the deployment.
+        bench.graph = Graph::build(rows_in("S", json!([parent[0]]))).unwrap();
+        bench.critical_path = CriticalPath::from_graph(&bench.graph);
+        assert_eq!(bench.plan(&bench.all(outcome)), PlanNext::Finish);
+        assert_eq!((bench.status("S~Child/Deployment"), Update::from_record(&bench.record).left), (expected, Vec::new()));
+    }
+}
+
+#[test]
 fn another_part_of_a_foreign_whole_still_fails() {
     let mut bench = Bench::new(json!([["Deployment", "AWS::AppSync::DataSource", "orders", {"ApiId": "a1b2c3d4e5"}]]));
     assert_eq!(refuse(&mut bench, Remedy::EndUse), PlanNext::Finish);
@@ -67,7 +88,7 @@ fn another_part_of_a_foreign_whole_still_fails() {
 /// A function with a version that an alias outside the state points to. Lambda answers the version's delete as in
 /// <https://github.com/karl-cardenas-coding/go-lambda-cleanup/issues/45>.
 fn with_version() -> Bench {
-    let version = "arn:aws:lambda:us-east-1:111111111111:function:orders:1";
+    let version = "arn:aws:lambda:us-east-1:123456789012:function:orders:1";
     let mut bench = Bench::new(json!([
         ["Function", "AWS::Lambda::Function", "orders"],
         ["Version", "AWS::Lambda::Version", version, {"FunctionName": "orders"}, ["Function"]],

@@ -12,6 +12,7 @@ use super::{Bench, run};
 use crate::neighbours::{Need, Neighbour};
 use crate::retention::causes::disposition::{Reasons, decide};
 use crate::retention::causes::needed::retain_for_others;
+use crate::retention::causes::shared::foresee_in;
 use crate::waves::share;
 use crate::{Graph, Node, Status, Task, TaskOutcome, TaskResult};
 
@@ -46,10 +47,9 @@ fn finished(state: &str, id: &str, cause: &str) -> Bench {
         "neighbour" => retain_for_others(&mut bench.record, &bench.graph, &[(id.clone(), Need::Retain("why".into()))].into()),
         "shared" => {
             let found = BTreeMap::from([(id.clone(), Neighbour { name: "Other".into(), is_certain: true })]);
-            // A dry run decides at once, without giving the resource up first.
-            bench.record.run.dry_run = true;
             share(&mut bench.record, &bench.graph, &bench.critical_path, &found);
-            bench.record.run.dry_run = false;
+            // This decides at once, without giving the resource up first.
+            foresee_in(&mut bench.record, &bench.graph);
         }
         _ => {}
     }

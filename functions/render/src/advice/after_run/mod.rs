@@ -67,7 +67,9 @@ impl RunAdvice {
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));
         advice.used_by = match result {
             RunResult::DryRun | RunResult::Partial if !is_guarded && !record.remains.occupants.is_empty() => {
-                Some(Box::new(UsedBy { stacks: record.remains.occupants.clone(), ..UsedBy::default() }))
+                let stacks = record.remains.occupants.clone();
+                let together = if record.remains.needs_occupant { stacks.clone() } else { Vec::new() };
+                Some(Box::new(UsedBy { stacks, together, ..UsedBy::default() }))
             }
             _ => run_error.and_then(|run_error| run_error.used_by.clone()),
         };

@@ -6,8 +6,10 @@ use std::collections::BTreeSet;
 use ebb_engine::RunRecord;
 use ebb_model::cdkd::deployment::DEPLOYED_AT;
 use ebb_model::cdkd::id_case::folded;
+use ebb_model::cdkd::state::{Belonging, peek_region};
 use ebb_model::{Bucket, Clock, Layout, Millis, Put, Result, Row, StackKey, StateDoc, text};
 
+use super::StateFile;
 use crate::bucket::if_unchanged;
 
 /// How many resources a warning names.
@@ -40,18 +42,28 @@ impl LegacyState<'_> {
             let put = Put { metadata, ..Put::json(doc.without(&rest.known.iter().map(String::as_str).collect())) };
             if_unchanged::write(bucket, clock, &at, put, Some(self.etag)).await.map_err(|error| error.run_error(&at))?;
         }
-        let names = text::first(&rest.others, MAX_NAMED, ", ");
-        let next = "To delete them, tear the stack down again";
-        Ok(vec![text::display(&format!("the legacy state {at} stays, because only it lists these resources: {names}. {next}"))])
+        Ok(vec![rest.warning(self.key)])
     }
+}
+
+/// Returns the warning that the teardown of the dry run `record` would give about a legacy state beside `file`, if any.
+pub async fn foresee(record: &RunRecord, bucket: &dyn Bucket, file: &StateFile) -> Result<Option<String>> {
+    let Some(object) = bucket.get(&file.key.legacy_state()).await? else { return Ok(None) };
+    let belonging = peek_region(&object.body).map(|region| region.belongs_to(&file.key.region));
+    if file.legacy_etag.as_ref() == Some(&object.etag) || matches!(belonging, Ok(Belonging::Elsewhere)) {
+        return Ok(None);
+    }
+    let (Ok(Belonging::Ours), Ok(doc)) = (belonging, StateDoc::parse(&object.body, Layout::Legacy)) else {
+        return Ok(Some(unreadable(&file.key)));
+    };
+    let rest = Rest::from_legacy_state(&doc, record);
+    Ok((!rest.others.is_empty()).then(|| rest.warning(&file.key)))
 }
 
 /// Returns the warning that the legacy state stays, because Ebb cannot read it.
 pub(super) fn unreadable(key: &StackKey) -> String {
     let at = key.legacy_state();
-    text::display(&format!(
-        "the legacy state {at} was not deleted: Ebb cannot read it. Delete it if it lists nothing that you need"
-    ))
+    text::display(&format!("the legacy state {at} stays: Ebb cannot read it. Delete it if it lists nothing that you need"))
 }
 
 #[derive(Default)]
@@ -63,6 +75,13 @@ struct Rest {
 }
 
 impl Rest {
+    /// Returns the warning that the legacy state stays for the other resources.
+    fn warning(&self, key: &StackKey) -> String {
+        let (at, names) = (key.legacy_state(), text::first(&self.others, MAX_NAMED, ", "));
+        let next = "To delete them, tear the stack down again";
+        text::display(&format!("the legacy state {at} stays, because only it lists these resources: {names}. {next}"))
+    }
+
     /// Divides the resources of a legacy state into those that the run knows and the others.
     fn from_legacy_state(legacy: &StateDoc, record: &RunRecord) -> Rest {
         let resources = record.resources.values().map(|row| (&*row.resource_type, &*row.physical_id));

@@ -5,7 +5,7 @@
 mod after_end;
 mod end;
 pub mod from_journal;
-mod legacy;
+pub mod legacy;
 pub mod tree;
 
 pub(crate) use after_end::{delete_marker, write_retained};
