@@ -28,7 +28,7 @@ pub struct RequestContext {
     /// The command has named other stacks, too. For example, `ebb destroy Api Data` begins with a dry run of each, and that of
     /// `Data` cannot know that `Api` is locked. The console copies an input into a new execution, so this counts only in a dry run.
     pub is_one_of_several: bool,
-    /// The command has found these other stacks locked, or they may stay because of a lock. A region is empty if it is not known.
+    /// The command has met a lock, and a later one has to name these other stacks, too. A region is empty if it is not known.
     pub other_locks: Vec<StackRef>,
 }
 

@@ -202,11 +202,13 @@ fn requests_for_advice(all: &[FirstPlan<'_>], rows: &[GroupRow], locked: &[&str]
         let named = named_with(n, staying, rows);
         // A program may follow the plan of the only locked stack, unless others have to be deleted first.
         let has_only_locked = mode == Mode::OnlyPlan && first.output.needed_by.is_empty();
+        // The deployment that holds the lock can create a stack again that this command deletes.
+        let names_all = mode != Mode::OnlyPlan && staying[n];
         let mut others = Vec::new();
         for (other, its_first) in all.iter().enumerate() {
             let NamedStack { stack, region, .. } = its_first.named();
             let is_named = !has_only_locked && named.contains(&other);
-            if locked.contains(&stack.as_str()) || is_named {
+            if names_all || is_named || locked.contains(&stack.as_str()) {
                 others.push(StackRef { stack, region });
             }
         }

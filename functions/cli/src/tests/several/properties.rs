@@ -155,6 +155,12 @@ async fn all_screens_advise_the_same_and_no_teardown_leaves_out_a_locked_stack()
         if situation.mode != Mode::SweepByAge {
             faults.extend(teardowns_without(situation.locked, &views));
         }
+        // The running deployment can create a stack again that the command has deleted.
+        if !situation.locked.is_empty() && !matches!(situation.mode, Mode::Plan | Mode::SweepByAge) {
+            let staying =
+                views.iter().filter(|view| situation.locked.contains(&view.subject) && view.source != Source::PlanReport);
+            faults.extend(staying.flat_map(|view| teardowns_without(&STACKS, std::slice::from_ref(view))));
+        }
         for terminal in views.iter().filter(|view| view.source == Source::Terminal && !situation.locked.is_empty()) {
             if teardowns(terminal).len() > 1 {
                 faults.push("while a lock is held, the terminal has more than one teardown".to_owned());
