@@ -111,6 +111,14 @@ def test_a_release_finds_the_keep_of_a_stack_that_cdkd_has_destroyed(app, operat
     assert (released.code, keeps(app, "Gone")) == (0, [])
 
 
+def test_nested_stacks_that_share_a_keep_are_both_told_of_its_release(app, operator):
+    for name in ("Lost-Parent~Api", "Lost-Parent~Db"):
+        deploy(app, name)
+    assert operator("keep", "Lost-*", "--for", "1d").code == 0
+    released = operator("release", "Lost-*", "--json")
+    assert results(released) == [("Lost-Parent~Api", REGION, "Released"), ("Lost-Parent~Db", REGION, "Released")]
+
+
 def test_only_a_name_keeps_leftovers_and_a_pattern_releases_them(app, operator):
     stack = seed.StackBuilder(app.emulator, "Left-Data")
     seed.parameter(stack, "Setting", deletionPolicy="Retain")

@@ -250,7 +250,7 @@ def test_one_keep_saves_stacks_that_use_each_other_and_what_a_kept_stack_needs_s
     mail = scene.mail("sweep pair: deleted 1 of 3 stacks")
     assert mail.startswith("The sweep pair deleted 1 stack, and 2 are kept. You have nothing to do.\n")
     assert list(commands(mail)) == ["A retained name will fail the next deployment. To restore what can come back"]
-    assert "  Still in AWS: 1 table\n" in mail and "It needs Pair-data, which stays with it." in mail
+    assert "  Still in AWS from this run: 1 table\n" in mail and "It needs Pair-data, which stays with it." in mail
     assert mail.splitlines().index("Reports:") <= 14, "two lines point to the ways back"
     history = reader("history", "pair", *there).out
     assert f"It stays with Pair-web in {REGION}, which needs it." in history and "ebb destroy" not in history

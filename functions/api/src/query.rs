@@ -181,6 +181,9 @@ pub struct Leftovers {
     pub errors: Vec<String>,
     /// How many entries of these stacks the filter leaves out for their age or their kind.
     pub hidden: usize,
+    /// For a question about one stack: how many entries of its lists someone has dismissed.
+    #[serde(skip_serializing_if = "ebb_model::json::is_default")]
+    pub dismissed: usize,
     /// Schedules of leftovers that delete nothing, and what Ebb could not find out about them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

@@ -4,7 +4,7 @@ mod by_event;
 mod find;
 mod pattern;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::keeps::{KeepReply, KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 use ebb_api::leftovers::filter::LeftoverFilter;
@@ -225,7 +225,7 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
     let place = named.at.place.place(app.home())?;
     let Taken { stacks, misses } = named.find(KeepPurpose::Release, &place, app, screen).await?;
     stacks.iter().try_for_each(|stack| place.check_stack(&stack.stack, Some(&stack.region)))?;
-    let mut code = 0;
+    let (mut code, mut ended) = (0, BTreeMap::new());
     let change = async |stack: &StackRef| {
         app.change(&KeeperRequest::Release(ReleaseRequest { place: place.clone(), stack: stack.clone() })).await
     };
@@ -233,15 +233,16 @@ pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> 
         std::pin::pin!(stream::iter(&stacks).zip(stream::iter(&stacks).map(change).buffered(changes_at_once(&stacks))));
     while let Some((stack, reply)) = replies.next().await {
         let words = StackWords { stack, account: app.account_of(&place) };
-        let released: Released = match reply {
-            Ok(released) => released,
+        let released: &Released = match reply {
+            // Nested stacks share the keep of their root, so only the first reply knows of it.
+            Ok(released) => ended.entry((root_of(&stack.stack), &stack.region)).or_insert(released),
             Err(error) => {
                 code = worse(code, named.failed(words, error, screen)?);
                 continue;
             }
         };
         let result = if released.was_kept { "Released" } else { "NothingToDo" };
-        let message = words.released(&released, &clock::when);
+        let message = words.released(released, &clock::when);
         screen.text("", words.sentence(&message));
         screen.json(&with_stack(json!({"result": result, "kept": released.kept}), words, 0, &message));
     }

@@ -165,10 +165,11 @@ fn actions(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     // Ebb removes the lock of a stopped teardown, and needs it until then.
     let is_locked_by_other = row.lock().is_some_and(|lock| !lock.is_of_ebb);
     let question = format!("Release {}? It can then be deleted.", widget.words(&stack).title());
+    let release = Action::Release { stack: stack.clone(), until: row.kept_until() };
     html! {
         @if row.is_kept() {
             (link("Keep longer", "", Action::AskKeep))
-            (widget.after_question("Release", "", &Action::Release { stack: stack.clone(), until: row.kept_until() }, &question))
+            @if !row.has_misnamed_keep() { (widget.after_question("Release", "", &release, &question)) }
         } @else if !row.is_protected() || row.goes_at().is_some() {
             (link("Keep", "", Action::AskKeep))
         }

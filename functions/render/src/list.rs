@@ -96,7 +96,13 @@ fn standing_in_words(stack: &ListedStack, standing: &Standing, when: When<'_>) -
             Statement::new(bad, "cannot be read", format!("Ebb cannot read its state: {}", error.message))
         }
         Standing::Locked { lock } => locked(lock, when),
-        Standing::Kept { kept } => kept_until(kept.as_ref(), when),
+        Standing::Kept { kept, object } => {
+            let mut statement = kept_until(kept.as_ref(), when);
+            if let Some(object) = object {
+                statement.why += &format!(". To release it, delete {object} in the state bucket");
+            }
+            statement
+        }
         // A schedule with `removeProtection` deletes a stack with `terminationProtection`.
         Standing::Protected { .. } if stack.goes_at().is_some() => return None,
         Standing::Protected { why } => Statement::new(None, "is protected", format!("by {why}")),
@@ -238,6 +244,7 @@ fn last_teardown_in_words(last: &LastTeardown, when: When<'_>) -> String {
         (RunResult::Partial, Some(left @ 1..)) => format!("{} since {at}", are_left(left)),
         (RunResult::Interrupted, _) if last.timed_out => format!("it took longer than its state machine allows ({at})"),
         (RunResult::Interrupted, Some(left @ 1..)) => format!("{} since a stop {at}", are_left(left)),
+        (RunResult::Interrupted, Some(0)) => format!("only its state is left since a stop {at}"),
         // A stopped execution has no counts until the lock-keeper has ended its run.
         (RunResult::Interrupted, _) => format!("someone stopped it {at}, and it is not known how much is left"),
         _ => format!("{} ({at})", with_flags(&output.message)),

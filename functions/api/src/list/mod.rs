@@ -162,6 +162,9 @@ pub enum Standing {
     /// `kept` is `None` if the object that says until when cannot be read.
     Kept {
         kept: Option<Kept>,
+        /// The key of that object, if someone has written it by hand under a name that a release does not remove.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        object: Option<String>,
     },
     /// A guardrail refuses every teardown.
     Protected {
@@ -228,6 +231,11 @@ impl ListedStack {
 
     pub fn is_kept(&self) -> bool {
         self.status.iter().any(|standing| matches!(standing, Standing::Kept { .. }))
+    }
+
+    /// Says whether the stack has a keep that a release does not end.
+    pub fn has_misnamed_keep(&self) -> bool {
+        self.status.iter().any(|standing| matches!(standing, Standing::Kept { object: Some(_), .. }))
     }
 
     /// Returns when the stack's keep ends. `None` if it is not kept, and also for a keep that cannot be read.

@@ -205,9 +205,14 @@ async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, sc
         let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
         screen.text("", screen.paint(Tone::Soft, hint));
     }
+    let dismissed: usize = for_people(&answers, screen).iter().map(|found| found.answer.dismissed).sum();
+    if dismissed > 0 {
+        let how = "The plan of `ebb leftovers delete` names all with --verbose";
+        screen.text("", screen.paint(Tone::Soft, format!("Not shown: {}. {how}.", count(dismissed, "dismissed leftover"))));
+    }
     let has_none = answers.found.iter().all(|found| {
         found.answer.leftovers.is_empty()
-            && found.answer.hidden == 0
+            && found.answer.hidden + found.answer.dismissed == 0
             && found.answer.ways_back.is_empty()
             && found.answer.saved_data.is_empty()
     });
@@ -310,6 +315,7 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: TablePu
         let for_pattern = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
             _ if answers.found.iter().any(|found| !found.answer.ways_back.is_empty()) => "What a stack records is no leftover",
+            _ if answers.found.iter().any(|found| found.answer.dismissed > 0) => "A dismissal hides a leftover",
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
             None => "Retained resources, final snapshots, keys and log groups appear here after a teardown",
         };

@@ -106,10 +106,10 @@ fn now(stack: &ListedStack, place: &Place) -> Now {
         request.prefix = place.prefix.clone().or(request.prefix.take());
         request.target.clone_from(&place.target);
     }
-    let is_keep_unreadable = stack.status.contains(&Standing::Kept { kept: None });
+    let keep = if stack.kept_until().is_some() { Keep::Readable } else { Keep::Unreadable };
     Now {
         lock: stack.lock().map(|lock| if lock.never_expires() { Lock::NeverExpires } else { Lock::Expires }),
-        keep: if is_keep_unreadable { Some(Keep::Unreadable) } else { stack.is_kept().then_some(Keep::Readable) },
+        keep: if stack.has_misnamed_keep() { Some(Keep::Misnamed) } else { stack.is_kept().then_some(keep) },
         is_protected: stack.is_protected(),
         is_deleted_in_part: stack.is_deleted_in_part(),
         is_state_unreadable: stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })),

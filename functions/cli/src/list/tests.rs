@@ -124,3 +124,21 @@ fn the_columns_line_up_with_the_names_of_ordinary_previews() {
     };
     assert_eq!(names.map(second_column), [second_column("STACK"); 3], "{narrow}");
 }
+
+/// `ebb release` removes only the object that `ebb keep` writes.
+#[test]
+fn a_keep_under_another_name_is_named_in_place_of_a_release() {
+    const OBJECT: &str = "ebb/kept/cdkd/shop.json";
+    let usual = shown(&[stack(0, json!({"status": [{"is": "kept", "kept": null}]}))]);
+    assert!(usual.contains("ebb release"), "{usual}");
+    let misnamed = shown(&[stack(0, json!({"status": [{"is": "kept", "kept": null, "object": OBJECT}]}))]);
+    assert!(!misnamed.contains("ebb release") && misnamed.contains(OBJECT), "{misnamed}");
+}
+
+#[test]
+fn a_stop_after_the_last_delete_has_left_only_the_state() {
+    let output = json!({"result": "Interrupted", "exitCode": 1, "message": "stopped", "counts": {"deleted": 3}});
+    let last = json!({"execution": "e", "endedAt": NOW - HOUR, "hasBegun": true, "output": output});
+    let shown = shown(&[stack(0, json!({"status": [{"is": "deletedInPart"}], "lastTeardown": last}))]);
+    assert!(shown.contains("nly its state is left") && !shown.contains("not known"), "{shown}");
+}

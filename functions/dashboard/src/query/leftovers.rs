@@ -8,6 +8,7 @@ use ebb_model::{Result, StackRef, text};
 use ebb_service::list::{forecast_leftovers, saved_data};
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::Site;
+use ebb_store::leftovers::StackList;
 
 /// The most leftovers in an answer, which can have 6 MB.
 const MAX_LEFTOVERS: usize = 3000;
@@ -37,8 +38,12 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
         .errors
         .extend(lists.iter().filter_map(|listed| listed.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(ebb_store::leftovers::StackList::if_read));
+    answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(StackList::if_read));
     filter.apply(&mut answer)?;
+    if stack.is_some() {
+        let entries = lists.iter().filter_map(StackList::if_read).flat_map(|(_, list)| &list.entries);
+        answer.dismissed = entries.filter(|entry| entry.dismissed).count();
+    }
     let is_named = stack.is_some() || filter.stacks.is_some();
     let is_whole_list = dates != Dates::Omitted && filter.kinds.is_empty() && filter.left_until.is_none();
     let ways_back = async {
@@ -151,6 +156,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_short_name_is_not_that_of_a_dismissed_entry() {
         assert_eq!(names_found_by("table-0", &with_tables(&["DismissedDF1CC2D4", "Dismissed"])).await, ["DismissedDF1CC2D4"]);
+    }
+
+    /// A teardown counts dismissed data that it has retained again, and points to this list.
+    #[tokio::test(start_paused = true)]
+    async fn the_answer_for_a_stack_counts_its_dismissed_entries() {
+        let fixture = with_tables(&["Orders", "Dismissed"]);
+        assert_eq!(ask(&fixture, json!({"stack": "S"})).await["dismissed"], 1);
+        assert_eq!(ask(&fixture, json!({})).await["dismissed"], Value::Null);
     }
 
     #[tokio::test(start_paused = true)]

@@ -20,7 +20,7 @@ pub(super) fn hints(situation: &Situation<'_>, last: Option<&RunOutput>) -> Vec<
     let is_unfinished = now.is_deleted_in_part || last.is_some();
     if now.keep == Some(Keep::Unreadable) {
         hints.push(hint(situation, Purpose::Release, Verb::Release));
-    } else if now.keep.is_some() && is_unfinished {
+    } else if now.keep == Some(Keep::Readable) && is_unfinished {
         hints.push(hint(situation, Purpose::ReleaseFirst, Verb::Release));
     }
     if now.was_due && now.lock.is_some() {

@@ -83,6 +83,8 @@ pub enum Lock {
 pub enum Keep {
     Readable,
     Unreadable,
+    /// Someone has written it by hand, under a name that a release does not remove.
+    Misnamed,
 }
 
 #[derive(Clone, Copy, Debug)]

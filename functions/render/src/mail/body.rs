@@ -64,10 +64,10 @@ impl Mail {
         }
     }
 
-    /// Adds a line that says what is still in AWS, unless that is nothing.
+    /// Adds a line that says what the run has left in AWS, unless that is nothing. An earlier teardown may have left more.
     pub(super) fn still_in_aws(&mut self, indent: &str, left: &Tally) {
         if !left.is_empty() {
-            self.lines.push(filled(indent, &format!("Still in AWS: {}", left.in_aws())));
+            self.lines.push(filled(indent, &format!("Still in AWS from this run: {}", left.in_aws())));
         }
     }
 

@@ -42,7 +42,7 @@ fn the_mail_of_a_teardown_has_its_warnings_and_what_is_still_in_aws() {
     let output =
         json!({"result": "Deleted", "warnings": ["the next deployment will fail"], "stillInAws": {"table": 1}}).to_string();
     let mail = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) }).text;
-    assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n\nStill in AWS: 1 table\n"), "{mail}");
+    assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n\nStill in AWS from this run: 1 table\n"), "{mail}");
 }
 
 #[test]
@@ -472,7 +472,7 @@ fn a_night_without_a_problem_has_a_short_mail_without_commands_or_notes() {
         "",
         "Deleted (us-east-1, account 123456789012)",
         "  Preview-102-Web, Preview-102-Api, Preview-102-Data (search)",
-        "  Still in AWS: 1 bucket, 1 table, up to 6 log groups",
+        "  Still in AWS from this run: 1 bucket, 1 table, up to 6 log groups",
         "",
         "Stays on purpose",
         "  Preview-103-Web (checkout)",

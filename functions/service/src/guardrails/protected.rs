@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use ebb_api::query::Place;
+use ebb_engine::guardrails::Protection;
 use ebb_engine::{Guardrails, StateSummary};
 use ebb_model::cdkd::keys::kept_folder;
 use ebb_model::{BucketError, Caller, Result, RunResult, StackKey, StackRef, root_of, text};
@@ -12,6 +13,7 @@ use ebb_store::keeps::check_kept_among;
 use ebb_store::{IndexedState, at_once, keys_under};
 use serde::Serialize;
 
+use super::own_resources;
 use crate::handlers::planner::PlannerDeps;
 
 const SESSION: &str = "protected-stacks";
@@ -72,13 +74,15 @@ pub(crate) async fn protected(
     let trees = by_root(&states);
     let keys: Vec<StackKey> = trees.keys().map(|root| StackKey::new(prefix, &root.stack, &root.region)).collect();
     let checks: Vec<_> = keys.iter().map(|key| check_kept_among(&keeps, bucket, clock, key)).collect();
+    let own = guardrails.self_protection(bucket.name(), None);
+    let with_own = BTreeMap::from_iter(Box::pin(own_resources::among(&states, own, bucket, &deps.index)).await);
     let mut stacks = Vec::new();
     for ((root, states), kept) in trees.iter().zip(at_once(checks).await) {
         let is_kept = match kept {
             Err(run_error) if run_error.run_result != RunResult::Refused => return Err(run_error),
             kept => kept.is_err(),
         };
-        stacks.push(judge(root, states, is_kept, guardrails, before.as_ref()));
+        stacks.push(judge(root, states, is_kept, with_own.get(root), guardrails, before.as_ref()));
     }
     let names: Vec<&str> = states.iter().map(|state| state.listed.stack.as_str()).collect();
     let warnings = guardrails.warnings(&names);
@@ -87,7 +91,7 @@ pub(crate) async fn protected(
         let proposed = Guardrails::from_parameters(&guardrails.app, proposed)?;
         let mut unprotected = Vec::new();
         for (root, states) in &trees {
-            if judge(root, states, false, &proposed, None).protected_by.is_none() {
+            if judge(root, states, false, with_own.get(root), &proposed, None).protected_by.is_none() {
                 unprotected.push(root.stack.as_str());
             }
         }
@@ -114,16 +118,18 @@ fn by_root(states: &[IndexedState]) -> BTreeMap<StackRef, Vec<&IndexedState>> {
     trees
 }
 
-/// Returns what protects the stack `now`, and which guardrail did so `before` if none does any more.
+/// Returns what protects the stack `now`, and which guardrail did so `before` if none does any more. `own` is the
+/// protection that it has because it records a resource of Ebb.
 fn judge(
     root: &StackRef,
     states: &[&IndexedState],
     is_kept: bool,
+    own: Option<&Protection>,
     now: &Guardrails,
     before: Option<&Guardrails>,
 ) -> StackProtection {
     let summaries: Vec<(&str, &StateSummary)> = states.iter().filter_map(|state| summary_of(state)).collect();
-    let refusal = now.refusal(root, &summaries);
+    let refusal = now.refusal(root, &summaries).or_else(|| own.cloned());
     let lost = if refusal.is_none() { before.and_then(|before| before.refusal(root, &summaries)) } else { None };
     let is_unreadable = states.iter().any(|state| state.listed.stack == root.stack && summary_of(state).is_none());
     let for_now = is_kept.then_some("a keep, until its date").or(is_unreadable.then_some("a state that Ebb cannot read"));

@@ -6,7 +6,6 @@ pub mod calls;
 mod last_teardown;
 mod leftovers;
 mod notice;
-mod own_resources;
 mod pushes;
 mod still_chosen;
 pub(crate) mod stored;
@@ -180,7 +179,7 @@ fn status(tree: &Tree, stored: &StoredStacks) -> Vec<Standing> {
     let all = [
         unreadable.map(|error| Standing::Unreadable { error: error.clone() }),
         stored.lock(&stack).map(|lock| Standing::Locked { lock: lock.clone() }),
-        stored.keep(&stack).map(|kept| Standing::Kept { kept: kept.clone() }),
+        stored.keep(&stack).map(|kept| Standing::Kept { kept: kept.clone(), object: stored.misnamed_keep(&stack).cloned() }),
         stored.protection(&stack).map(|why| Standing::Protected { why: why.to_string() }),
         facts.and_then(|facts| facts.needs_cdkd.as_ref()).map(|why| Standing::NeedsCdkd { why: why.message.clone() }),
         facts.filter(|facts| facts.is_trimmed).map(|_| Standing::DeletedInPart),

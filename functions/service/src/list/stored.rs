@@ -10,13 +10,13 @@ use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::history::{Push, PushEnd};
 use ebb_model::cdkd::keys::{StateKey, kept_folder, parse_state_key};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackKey, StackRef, root_of};
+use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackKey, StackRef, root_of, text};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::index::trees_of;
 use ebb_store::lock::is_active;
 use ebb_store::{Content, IndexedState, at_once, keys_under, listed_under, try_at_once};
 
-use super::own_resources;
+use crate::guardrails::own_resources;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
@@ -34,6 +34,8 @@ pub(crate) struct StoredStacks {
     locks: BTreeMap<StackRef, HeldLock>,
     /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
+    /// The key of such an object, if it is not the one that `ebb keep` writes.
+    misnamed_keeps: BTreeMap<StackRef, String>,
     /// By key, also those of stacks that are gone.
     all_keeps: BTreeMap<String, Object>,
     pub(crate) runs: RunFiles,
@@ -51,7 +53,8 @@ impl StoredStacks {
         let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
         let (locks, keeps) = (locks?, keeps?);
         let mut protections = protections(&states, deps);
-        for (stack, own) in Box::pin(own_resources::among(&states, site, deps)).await {
+        let own = deps.guardrails.self_protection(bucket.name(), site.role.as_deref());
+        for (stack, own) in Box::pin(own_resources::among(&states, own, bucket, &deps.index)).await {
             // `removeProtection` would not help such a stack.
             if protections.get(&stack).is_none_or(|known| *known == Protection::TerminationProtection) {
                 protections.insert(stack, own);
@@ -64,22 +67,36 @@ impl StoredStacks {
             trees: trees_of(states, None, deps.guardrails.schemas),
             locks: held_locks(&locks, site, deps).await,
             keeps: BTreeMap::new(),
+            misnamed_keeps: BTreeMap::new(),
             all_keeps: keeps,
             runs,
             objects,
         };
         for stack in stored.trees.iter().map(Tree::stack_ref) {
-            let kept = stored.find_keep(&site.key(&stack), now);
-            stored.keeps.extend(kept.map(|kept| (stack, kept)));
+            let key = site.key(&stack);
+            let Some(kept) = stored.find_keep(&key, now) else { continue };
+            let misnamed = stored.keeps_of(&key, now).map(|(name, _)| name).find(|name| **name != key.kept());
+            stored.misnamed_keeps.extend(misnamed.map(|name| (stack.clone(), text::display(name))));
+            stored.keeps.insert(stack, kept);
         }
         Ok(stored)
     }
 
     /// Does what [`Self::keep`] does for any stack, also one without a state.
     pub(crate) fn find_keep(&self, key: &StackKey, now: Millis) -> Option<Option<Kept>> {
-        let meant = self.all_keeps.iter().filter(|(name, _)| is_meant_for(name, key)).map(|(_, keep)| Kept::parse(&keep.body));
-        let end = |kept: &Option<Kept>| kept.as_ref().map_or(Millis::MAX, |kept| kept.until);
-        meant.max_by_key(end).filter(|kept| end(kept) > now)
+        self.keeps_of(key, now).map(|(_, kept)| kept).max_by_key(|kept| kept.as_ref().map_or(Millis::MAX, |kept| kept.until))
+    }
+
+    /// Returns the objects that still keep the stack, each with its key.
+    fn keeps_of(&self, key: &StackKey, now: Millis) -> impl Iterator<Item = (&String, Option<Kept>)> {
+        let meant = self.all_keeps.iter().filter(|(name, _)| is_meant_for(name, key));
+        let parsed = meant.map(|(name, keep)| (name, Kept::parse(&keep.body)));
+        parsed.filter(move |(_, kept)| kept.as_ref().is_none_or(|kept| kept.holds(now)))
+    }
+
+    /// Returns the key of an object that keeps the stack, and that a release does not remove.
+    pub(crate) fn misnamed_keep(&self, stack: &StackRef) -> Option<&String> {
+        self.misnamed_keeps.get(stack)
     }
 
     /// The guardrail that refuses a plain teardown.

@@ -56,6 +56,18 @@ async fn the_answer_names_what_protects_each_stack_and_what_no_longer_does() {
     assert_eq!(answer["warnings"], warnings);
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_stack_that_records_a_topic_of_ebb_counts_as_protected() {
+    const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:team";
+    let fixture = Fixture::with(&[("EBB_RESULT_TOPIC_ARN", TOPIC)]);
+    for (stack, topic) in [("Mail", TOPIC), ("News", "arn:aws:sns:us-east-1:123456789012:news")] {
+        super::scene::deploy(&fixture, stack, json!({"Topic": super::bound::plain("AWS::SNS::Topic", topic)}));
+    }
+    let answer = handle(serde_json::from_value(json!({"action": "protected"})).unwrap(), &fixture.deps).await.unwrap();
+    assert!(answer["stacks"][0]["protectedBy"].as_str().is_some_and(|why| why.contains("Topic")), "{answer}");
+    assert_eq!(answer["stacks"][1]["protectedBy"], Value::Null);
+}
+
 /// How the root is tied to its nested stack `Shop~Vault`, in which `Shop~Vault~Inner` is nested.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Nesting {

@@ -4,16 +4,17 @@ use ebb_engine::Fate;
 use ebb_engine::guardrails::Protection;
 use ebb_engine::guardrails::self_protection::SelfProtection;
 use ebb_model::id::nesting;
-use ebb_model::{Layout, StackRef, StateDoc, text};
-use ebb_store::{IndexedState, at_once};
-
-use crate::overview::OverviewDeps;
-use crate::overview::site::Site;
+use ebb_model::{Bucket, Layout, StackRef, StateDoc, text};
+use ebb_store::{IndexedState, StateIndex, at_once};
 
 /// Returns the stacks that record something that Ebb needs to run, each with that resource as its protection.
-pub(super) async fn among(states: &[IndexedState], site: &Site, deps: &OverviewDeps) -> Vec<(StackRef, Protection)> {
-    let own = deps.guardrails.self_protection(site.bucket.name(), site.role.as_deref());
-    let search = Search { own, states, site, deps };
+pub(crate) async fn among(
+    states: &[IndexedState],
+    own: SelfProtection<'_>,
+    bucket: &dyn Bucket,
+    index: &StateIndex,
+) -> Vec<(StackRef, Protection)> {
+    let search = Search { own, states, bucket, index };
     let mut looks = Vec::new();
     for state in states {
         if state.summary().is_some_and(|summary| own.may_be_among(&summary.name_starts)) {
@@ -26,8 +27,8 @@ pub(super) async fn among(states: &[IndexedState], site: &Site, deps: &OverviewD
 struct Search<'a> {
     own: SelfProtection<'a>,
     states: &'a [IndexedState],
-    site: &'a Site,
-    deps: &'a OverviewDeps,
+    bucket: &'a dyn Bucket,
+    index: &'a StateIndex,
 }
 
 impl<'a> Search<'a> {
@@ -58,7 +59,7 @@ impl<'a> Search<'a> {
 
     /// The state, and the key that encrypts it. As for every guardrail, a state that cannot be read says nothing.
     async fn read(&self, state: &IndexedState) -> Option<(StateDoc, Option<String>)> {
-        let object = self.deps.index.object(&*self.site.bucket, state).await.ok()??;
+        let object = self.index.object(self.bucket, state).await.ok()??;
         let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
         Some((StateDoc::parse_to_read(&object.body, layout).ok()?, object.kms_key))
     }
