@@ -86,6 +86,15 @@ async fn what_only_the_members_of_a_cycle_record_is_deleted_by_the_last_of_them(
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_first_teardown_of_a_cycle_leaves_what_another_member_records() {
+    let fixture = Fixture::new();
+    for stack in ["S", "Other"] {
+        deploy(&fixture, stack, json!({"Orders": plain(TABLE, "orders")}));
+    }
+    assert_eq!(fates(&tear_down(&fixture, with_other(), &[]).await), [("Orders", Status::Retained)]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_resource_in_another_account_or_region_fails_without_a_call() {
     let mut by_attribute = plain(TABLE, "orders");
     by_attribute["attributes"] = json!({"Arn": "arn:aws:dynamodb:eu-west-1:123456789012:table/orders"});
