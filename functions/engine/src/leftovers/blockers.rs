@@ -1,19 +1,17 @@
-//! Finds the blockers that stay after a run, and what it has left behind.
+//! Finds the blockers that stay after a run, and what its deletes have left behind.
 
 use std::collections::BTreeSet;
 
-use ebb_catalog::Method;
 use ebb_model::text;
 
 use super::Behind;
-use crate::{ResourceRecord, RunRecord, Status};
+use crate::{RunRecord, Status};
 
 /// Returns the blockers that are still in AWS after the run. Each is listed once, also if it blocks several resources, as a load
 /// balancer does.
 pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
     let (mut seen, mut left) = (BTreeSet::new(), Vec::new());
     for (id, row) in &record.resources {
-        left.extend(unrecorded_part(record, id, row));
         let (is_deleted, why) = match row.status {
             Status::Deleted => (true, "the delete of its resource left it behind"),
             Status::Failed | Status::Skipped => (false, "it blocks a resource that could not be deleted"),
@@ -30,25 +28,12 @@ pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
     left
 }
 
-/// Returns the resource if it stays as a part of another stack's resource, and no state records it any more. An example is this
-/// stack's policy on a bucket that both stacks record. It may be in use, so it is listed like what Ebb never deletes.
-fn unrecorded_part(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Behind> {
-    let whole = record.resources.get(row.shared.as_ref()?.part_of.as_ref()?)?;
-    let is_left = row.is_retained() && whole.status != Status::Deleted && record.is_state_removed(id);
-    let is_in_aws = matches!(ebb_catalog::find(&row.resource_type).method, Method::Provider | Method::CloudControl);
-    (is_left && is_in_aws).then(|| Behind {
-        id: text::display(id),
-        resource_type: row.resource_type.clone(),
-        physical_id: row.physical_id.clone(),
-        why: format!("it is {}", row.message.as_deref().unwrap_or("a part of another stack's resource")),
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use ebb_model::provider::blockers::{Blocker, Class, Identity, Permits, check};
 
     use super::*;
+    use crate::ResourceRecord;
 
     fn row(status: Status, class: Class, physical_id: &str) -> ResourceRecord {
         let identity = Some(Identity { resource_type: "AWS::Some::Thing".into(), physical_id: physical_id.into() });

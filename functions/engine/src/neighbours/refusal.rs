@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cause::refusal::{Used, UsedBy, User};
 use ebb_model::request::short_id;
-use ebb_model::{RequestOption, Result, Run, RunError, RunResult, text};
+use ebb_model::{RequestOption, Result, Run, RunError, RunResult, StackKey, text};
 
 use super::needs::Word;
 use super::verdict::{Judge, JudgedUse, Seen};
@@ -22,6 +22,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
     let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
     let (mut needed, mut unexported) = (BTreeSet::new(), BTreeSet::new());
     let mut used_by = UsedBy::default();
+    let mut is_any_named = false;
     for other in judge.seen {
         let name = || judge.name(other);
         let mut own: Vec<String> =
@@ -64,6 +65,8 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         }
         if !own.is_empty() {
             let user = judge.user(other);
+            let key = StackKey::new(&other.prefix, &other.stack, other.region.as_ref().unwrap_or(&judge.run.region));
+            is_any_named |= judge.run.goes_with(&key);
             // Its nested stacks count, too.
             *first.entry(user).or_insert(true) &= by_name == own.len();
         }
@@ -101,7 +104,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         if !unexported.is_empty() && judge.run.allows(RequestOption::ConfirmResources) {
             message += &format!(", or delete {} anyway with confirmResources", ids(&unexported));
         }
-        if !judge.run.goes_with.is_empty() {
+        if is_any_named {
             message += &format!(". {HELD_IN_GOES_WITH}");
             used_by.notes.push(HELD_IN_GOES_WITH.to_owned());
         } else {

@@ -286,9 +286,9 @@ pub struct Shared {
     /// The logical id there and the stack, display-safe.
     pub with: String,
     pub stage: SharedStage,
-    /// If the other stack does not record the resource itself: the one (`stack/LogicalId`) that it records and this is a part of.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub part_of: Option<String>,
+    /// Whether the other stack records only the resource that this one is a part of, as a policy is of its role.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_part: bool,
 }
 
 /// How far a stack has given up a resource that another one records, too.

@@ -139,6 +139,8 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
 /// What stays in the state with a resource that is retained, guarded or skipped, each with all its reasons.
 fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
     let cause = |row: &ResourceRecord| match Cause::from_retained_row(row) {
+        // A part is left to whichever stack deletes its whole, so it does not hold that.
+        Some(Cause::Shared) if row.shared.as_ref().is_some_and(|shared| shared.is_part) => None,
         // `shared` has decided what else stays with a resource that another stack records.
         Some(Cause::Shared) => Some(Cause::Skipped),
         None if row.has_reason(Code::Guarded) => Some(Cause::Guard),

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::bound::{BUCKET, QUEUE, plain, with_policy};
 use super::scene::{REGION, TABLE, deploy, row, run_of, state, tear_down};
-use crate::testing::{Fixture, run};
+use crate::testing::Fixture;
 
 const KEY: &str = "1234abcd-12ab-34cd-56ef-1234567890ab";
 const JOBS: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/jobs";
@@ -160,14 +160,37 @@ async fn a_refusal_under_the_lock_does_not_advise_the_teardown_of_a_kept_stack()
 
 #[tokio::test(start_paused = true)]
 async fn the_policy_of_a_retained_bucket_is_listed_although_another_stack_records_the_bucket() {
-    for policy in ["Retain", "Delete"] {
+    let fixture = Fixture::new();
+    let policy = row("AWS::S3::BucketPolicy", "assets", json!({"Bucket": "assets"}), &["Assets"]);
+    deploy(&fixture, "S", json!({"Assets": with_policy(plain(BUCKET, "assets"), "Retain"), "Policy": policy}));
+    deploy(&fixture, "Other", json!({"Assets": plain(BUCKET, "assets")}));
+    let record = tear_down(&fixture, run_of("S"), &[]).await;
+    let list = ebb_store::leftovers::read(&fixture.bucket.memory, &record.run.key()).await.unwrap();
+    assert!(list.entries.iter().any(|entry| entry.id == "S/Policy"), "{:?}", list.entries);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_inline_policy_stays_with_a_shared_role_and_does_not_hold_it() {
+    let fixture = Fixture::new();
+    let role = plain("AWS::IAM::Role", "deployer");
+    let policy = row("AWS::IAM::Policy", "Inline", json!({"PolicyName": "Inline", "Roles": ["deployer"]}), &["Role"]);
+    deploy(&fixture, "S", json!({"Inline": policy, "Role": role}));
+    deploy(&fixture, "Other", json!({"Role": role}));
+    let [_, teardown] = assert_agree(&fixture, run_of("S"), &[("Inline", Status::Retained), ("Role", Status::Retained)]).await;
+    assert_eq!(teardown.ended.unwrap().result, RunResult::Deleted);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refusal_blames_a_keep_only_if_goes_with_names_the_stack_that_refuses() {
+    for (named, is_blamed) in [("Other", true), ("Third", false)] {
         let fixture = Fixture::new();
-        let bucket_policy = row("AWS::S3::BucketPolicy", "assets", json!({"Bucket": "assets"}), &["Assets"]);
-        deploy(&fixture, "S", json!({"Assets": with_policy(plain(BUCKET, "assets"), policy), "Policy": bucket_policy}));
-        deploy(&fixture, "Other", json!({"Assets": plain(BUCKET, "assets")}));
-        let record = tear_down(&fixture, run("S", REGION, json!({"deleteData": true})), &[]).await;
-        assert_eq!(record.ended.as_ref().unwrap().result, RunResult::Deleted);
-        let list = ebb_store::leftovers::read(&fixture.bucket.memory, &record.run.key()).await.unwrap();
-        assert!(list.entries.iter().any(|entry| entry.id == "S/Policy"), "{policy}: {:?} {:?}", record.resources, list.entries);
+        deploy(&fixture, "S", json!({"Jobs": plain(QUEUE, JOBS)}));
+        deploy(&fixture, "Other", json!({"Sender": sender()}));
+        deploy(&fixture, "Third", json!({"Orders": plain(TABLE, "orders")}));
+        if is_blamed {
+            fixture.put("ebb/kept/cdkd/Other/us-east-1.json", r#"{"until": "2099-01-31"}"#);
+        }
+        let refusal = plan(&fixture, &Run { goes_with: vec![named.into()], ..run_of("S") }).await.run_error.unwrap();
+        assert_eq!(refusal.used_by.unwrap().notes.concat().contains("goesWith has no effect"), is_blamed, "{named}");
     }
 }
