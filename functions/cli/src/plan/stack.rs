@@ -6,6 +6,7 @@ use ebb_api::progress::ResourceProgress;
 use ebb_engine::plan::{EffectGroup, EffectKind};
 use ebb_engine::{RunOutput, Status};
 use ebb_model::cause::warning::WarningKind;
+use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::text;
@@ -104,21 +105,30 @@ fn count_of(effects: &[EffectGroup], kind: EffectKind) -> usize {
 }
 
 /// The plans as parts of one. Of two stacks that record a resource, the first retains it and the last deletes it, so it does not stay.
+/// The members of a cycle all plan to delete it, and it counts only for the first of them.
 pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
     let places = Places::among(plans.iter().map(|plan| [plan.region.as_str(), plan.account.as_str()]));
     let mut deleted = BTreeSet::new();
     for plan in plans {
         deleted.extend(plan.deleted().filter_map(|one| plan.identity(one)));
     }
-    let mut parts = Vec::new();
+    let (mut parts, mut counted) = (Vec::new(), BTreeSet::new());
     for plan in plans {
         let going = plan.resources.iter().filter(|one| plan.identity(one).is_some_and(|identity| deleted.contains(&identity)));
         let going: BTreeSet<&str> = going.map(|one| one.id.as_str()).collect();
+        let mut repeated = BTreeSet::new();
+        for one in plan.deleted().filter(|one| is_whole_address(&one.resource_type)) {
+            if plan.identity(one).is_some_and(|identity| !counted.insert(identity)) {
+                repeated.insert(one.id.as_str());
+            }
+        }
         let mut part = plan.clone();
         part.label = text::display(&format!("{}{}", plan.stack, places.suffix(&plan.region, &plan.account)));
-        for group in part.effects.iter_mut().filter(|group| group.kind == EffectKind::Retained) {
+        part.resources.retain(|one| !repeated.contains(one.id.as_str()));
+        for group in &mut part.effects {
+            let elsewhere = if group.kind == EffectKind::Retained { &going } else { &repeated };
             let unlisted = group.count.saturating_sub(group.resources.len());
-            group.resources.retain(|one| !going.contains(one.id.as_str()));
+            group.resources.retain(|one| !elsewhere.contains(one.id.as_str()));
             group.count = group.resources.len() + unlisted;
         }
         parts.push(part);

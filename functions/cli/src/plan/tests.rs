@@ -39,6 +39,13 @@ fn what_a_later_stack_deletes_does_not_stay() {
 }
 
 #[test]
+fn what_the_members_of_a_cycle_both_record_is_lost_once() {
+    let orders = ["Orders".to_owned()];
+    let shown = printed(&[with_tables("A", &orders, Status::Waiting), with_tables("B", &orders, Status::Waiting)]);
+    assert!(shown.matches("with its contents").count() == 1 && shown.contains("1 to delete, 0 to retain"), "{shown}");
+}
+
+#[test]
 fn a_name_with_spaces_stays_on_one_line() {
     let path = "Group/from PreviewApiLbGroup248D1419:{IndirectPort} to the shared database";
     let mut plan = with_tables("A", &["Orders".to_owned()], Status::Waiting);
