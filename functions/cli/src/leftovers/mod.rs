@@ -147,6 +147,11 @@ fn entries(answers: &Answers<Leftovers>) -> impl Iterator<Item = &Leftover> {
     answers.found.iter().flat_map(|found| &found.answer.leftovers)
 }
 
+/// Counts the dismissed entries of the stack that the question has named.
+fn dismissed(answers: &Answers<Leftovers>) -> usize {
+    answers.found.iter().map(|found| found.answer.dismissed).sum()
+}
+
 /// Asks each account for the leftovers that match the pattern, the names and the flags.
 async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates: Dates, app: &App) -> Result<Answers<Leftovers>> {
     let filter = LeftoverFilter {
@@ -205,9 +210,10 @@ async fn list(LeftoversArgs { stack, filter, .. }: &LeftoversArgs, app: &App, sc
         let hint = "The leftovers of other stacks can put a delete off. `ebb leftovers` without a name allows for them.";
         screen.text("", screen.paint(Tone::Soft, hint));
     }
-    let dismissed: usize = for_people(&answers, screen).iter().map(|found| found.answer.dismissed).sum();
-    if dismissed > 0 {
-        let how = "The plan of `ebb leftovers delete` names all with --verbose";
+    if let dismissed @ 1.. = dismissed(&answers)
+        && !screen.is_json
+    {
+        let how = "To see all, add --dry-run and --verbose to `ebb leftovers delete`";
         screen.text("", screen.paint(Tone::Soft, format!("Not shown: {}. {how}.", count(dismissed, "dismissed leftover"))));
     }
     let has_none = answers.found.iter().all(|found| {
@@ -311,11 +317,10 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: TablePu
         }
         let more = if entries(answers).next().is_some() { "more leftover" } else { "leftover" };
         screen.text("", format!("Not shown because of --older-than or --kind: {}.", count(hidden, more)));
-    } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
+    } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json && dismissed(answers) == 0 {
         let for_pattern = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
             _ if answers.found.iter().any(|found| !found.answer.ways_back.is_empty()) => "What a stack records is no leftover",
-            _ if answers.found.iter().any(|found| found.answer.dismissed > 0) => "A dismissal hides a leftover",
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
             None => "Retained resources, final snapshots, keys and log groups appear here after a teardown",
         };

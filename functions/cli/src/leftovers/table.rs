@@ -82,7 +82,7 @@ pub(super) fn show(rows: &[LeftoverRow<'_>], purpose: TablePurpose, screen: &Scr
     if let unverified @ 1.. = rows.iter().filter(|row| row.left.entry.unverified && !with_details).count() {
         screen.text(
             "",
-            screen.paint(Tone::Soft, format!("{} may not exist: Ebb has not asked AWS.", count(unverified, "leftover"))),
+            screen.paint(Tone::Soft, format!("{} may not exist: Ebb has not verified that.", count(unverified, "leftover"))),
         );
     }
 }

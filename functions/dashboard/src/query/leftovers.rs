@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use ebb_api::leftovers::filter::LeftoverFilter;
 use ebb_api::query::{Dates, Leftover, Leftovers};
 use ebb_model::{Result, StackRef, text};
-use ebb_service::list::{forecast_leftovers, saved_data};
+use ebb_service::list::{forecast_leftovers, note_savings, saved_data};
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::Site;
 use ebb_store::leftovers::StackList;
@@ -38,7 +38,12 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
         .errors
         .extend(lists.iter().filter_map(|listed| listed.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers = Leftover::all(left.clone(), lists.iter().filter_map(StackList::if_read));
+    let mut shown = left.clone();
+    // That takes a read for each data store, which an overview of thousands cannot afford.
+    if stack.is_some() && dates != Dates::Omitted {
+        note_savings(&mut shown, site).await?;
+    }
+    answer.leftovers = Leftover::all(shown, lists.iter().filter_map(StackList::if_read));
     filter.apply(&mut answer)?;
     if stack.is_some() {
         let entries = lists.iter().filter_map(StackList::if_read).flat_map(|(_, list)| &list.entries);
@@ -75,6 +80,11 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
 #[cfg(test)]
 mod tests {
     use ebb_api::query::{Installation, Leftover, Leftovers};
+    use ebb_engine::Node;
+    use ebb_engine::marks::holder::Holder;
+    use ebb_engine::marks::paths::MarkPaths;
+    use ebb_model::cdkd::state::bare_row;
+    use ebb_model::{Run, StackKey};
     use serde_json::{Value, json};
 
     use crate::query::handle;
@@ -156,6 +166,17 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_short_name_is_not_that_of_a_dismissed_entry() {
         assert_eq!(names_found_by("table-0", &with_tables(&["DismissedDF1CC2D4", "Dismissed"])).await, ["DismissedDF1CC2D4"]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn data_that_only_its_mark_calls_saved_is_shown_as_saved() {
+        let fixture = with_tables(&["Orders", "Carts"]);
+        let run = Run { run_id: "2".into(), ..Run::for_stack(StackKey::new("cdkd", "S", "us-east-1")) };
+        let orders = Node::new("S", bare_row("Orders", "AWS::DynamoDB::Table", "table-0"));
+        let (path, clock) = (MarkPaths::in_run(&run).resource(&orders), &*fixture.deps.services.clock);
+        ebb_store::marks::add(&fixture.bucket.memory, clock, &path, &[Holder::saved(&run, &orders)]).await.unwrap();
+        let answer: Leftovers = serde_json::from_value(ask(&fixture, json!({"stack": "S", "dates": "earliest"})).await).unwrap();
+        assert_eq!(Vec::from_iter(answer.leftovers.iter().map(|left| left.entry.is_saved())), [true, false]);
     }
 
     /// A teardown counts dismissed data that it has retained again, and points to this list.

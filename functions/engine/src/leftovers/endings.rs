@@ -9,7 +9,7 @@
 use ebb_model::Run;
 use ebb_model::id::nesting;
 
-use super::{Entry, Kind, LeftBy};
+use super::{Entry, Kind, LOG_GROUP, LeftBy};
 use crate::log_groups::named::{LogTie, NamedLogs};
 
 impl Entry {
@@ -19,10 +19,23 @@ impl Entry {
         self.cause == Some(LeftBy::LeftBehind) && self.resource_type == "AWS::Route53::RecordSet" && has_its_name
     }
 
-    /// Says whether Ebb leaves this resource on purpose, because other certificates or APIs rely on it. No one should delete it
-    /// by hand.
+    /// Returns why a run for leftovers ends this entry and leaves its resource in AWS: it has a name that any stack can use, and
+    /// Ebb never deletes it. `None` for any other entry.
+    pub fn why_left_for_others(&self) -> Option<&'static str> {
+        match self.resource_type.as_str() {
+            _ if self.is_validation_record() => {
+                Some("this validation record stays in its zone, because other certificates may need it")
+            }
+            _ if self.cause != Some(LeftBy::LeftBehind) => None,
+            LOG_GROUP => Some("this log group stays in its region, because other containers may write to it"),
+            "AWS::ServiceDiscovery::HttpNamespace" => Some("this namespace stays, because other clusters may use it"),
+            _ => None,
+        }
+    }
+
+    /// Says whether Ebb leaves this resource on purpose, because others can rely on it. It needs no attention.
     pub(super) fn is_routine(&self) -> bool {
-        self.is_validation_record() || self.resource_type == "AWS::ApiGateway::Account"
+        self.why_left_for_others().is_some() || self.resource_type == "AWS::ApiGateway::Account"
     }
 
     /// Returns the name under which cdkd has the state of a retained nested stack. Any other leftover has none.

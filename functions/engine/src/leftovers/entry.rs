@@ -11,6 +11,7 @@ use ebb_model::{Millis, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Facts, LOG_GROUP, LeftBy, Notes, SavedRow, Undeployed};
+use crate::marks::holder::{Holder, HolderKind};
 use crate::record::same::{Known, Sameness, main_type};
 
 const DAY: Millis = 86_400_000;
@@ -217,6 +218,14 @@ impl Entry {
     /// Says whether the leftover is data that someone has saved.
     pub fn is_saved(&self) -> bool {
         self.cause == Some(LeftBy::RetainResources) && self.is_data_for_choices()
+    }
+
+    /// Shows the leftover as saved if one of the `holders` in its mark says so. Its entry does not, if someone has saved the data
+    /// during its teardown, or before it became an orphan.
+    pub fn note_saving_among(&mut self, holders: &[Holder], region: &str) {
+        if holders.iter().any(|holder| holder.kind == HolderKind::Request && holder.may_mean(self, region)) {
+            self.note_request();
+        }
     }
 
     /// Notes that `retainResources` has named the leftover, and remembers its usual cause.

@@ -37,6 +37,7 @@ pub(super) fn resource_link(run: &Run, resource_type: &str, id: &str, arn: Optio
     }
     let id_as_arn = Arn::parse(id);
     match (resource_type, page(resource_type), id_as_arn) {
+        ("AWS::Logs::LogGroup", _, Some(arn)) if arn.region != run.region => by_arn(run, id),
         ("AWS::Logs::LogGroup", ..) => {
             let name = id.split_once(":log-group:").map_or(id, |(_, name)| name.trim_end_matches(":*"));
             // The console decodes this part twice.

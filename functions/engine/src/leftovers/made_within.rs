@@ -77,6 +77,7 @@ impl Entry {
         Some(WhyEntryStays::unproven_origin(match self.facts.made {
             Some(made) if !made.fits(within) => "the dates of its deployments do not fit the pull request",
             _ if self.is_begun_create() => "a deployment began to create it, and its name is unknown",
+            _ if self.cause == Some(LeftBy::LeftBehind) => "no state has recorded it",
             _ if self.kind == Kind::Orphan => "someone may have imported it, or taken it out of the stack to save it",
             _ => "nothing shows that a deployment has made it",
         }))

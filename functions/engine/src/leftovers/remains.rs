@@ -25,7 +25,7 @@ pub enum Standing {
     Saved,
     /// Another stack or other data needs it, or a guardrail protects it.
     Needed,
-    /// It is a setting of the account, the role of that setting, or a certificate's validation record.
+    /// It is a setting of the account, the role of that setting, or something that any stack can use by its name.
     ForAccount,
     /// AWS retains these backups of a deleted resource.
     AwsBackups,

@@ -278,9 +278,16 @@ fn not_deleted(record: &RunRecord, orphan: &ResourceAddress, why: &str) -> Entry
 
 /// Makes the entry for a blocker that stays, or for something that a delete has left behind.
 fn left_behind(record: &RunRecord, Behind { id, resource_type, physical_id, why }: &Behind) -> Entry {
-    // The checks come before the first delete, so a handler may have deleted since what they have found.
     let is_handler = |name: &str| ebb_catalog::is_custom_resource(name) && ebb_catalog::helpers::find(name).is_none();
-    let unverified = record.resources.values().any(|row| row.status == Status::Deleted && is_handler(&row.resource_type));
+    let unverified = match resource_type.as_str() {
+        // Only a container that has run creates it.
+        LOG_GROUP => true,
+        // The check has found it before the first delete, and a custom resource that has made it deletes it after that.
+        "AWS::Lambda::EventSourceMapping" => {
+            record.resources.values().any(|row| row.status == Status::Deleted && is_handler(&row.resource_type))
+        }
+        _ => false,
+    };
     Entry { cause: Some(LeftBy::LeftBehind), unverified, ..entry(record, Kind::Orphan, id, resource_type, physical_id, why) }
 }
 

@@ -111,8 +111,8 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
             entries.push((EffectKind::Retained, retained(record, id, row)));
         } else if record.has_found_gone(row) {
             let mut ended = affected(record, id);
-            if record.traces.listed.entries.get(id).is_some_and(crate::leftovers::Entry::is_validation_record) {
-                ended = because(ended, "this validation record stays in its zone, because other certificates may need it");
+            if let Some(why) = record.traces.listed.entries.get(id).and_then(crate::leftovers::Entry::why_left_for_others) {
+                ended = because(ended, why);
             }
             entries.push((EffectKind::Gone, ended));
         }

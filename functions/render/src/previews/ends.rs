@@ -194,7 +194,7 @@ pub(super) fn why_it_stays(standing: Standing) -> &'static str {
         Standing::PendingDeletion => "AWS deletes it after its waiting period",
         Standing::Saved => "someone has saved it, or data that needs it",
         Standing::Needed => "something else needs it",
-        Standing::ForAccount => "it serves the whole account",
+        Standing::ForAccount => "others in the account can rely on it",
         Standing::AwsBackups => "AWS retains these backups",
         Standing::OtherDates => "its dates do not fit this pull request",
         Standing::Unproven => "Ebb cannot prove that it is the preview's",

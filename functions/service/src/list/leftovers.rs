@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::list::Next;
 use ebb_api::query::{Dates, Leftover};
+use ebb_engine::leftovers::Entry;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::sweep::Sweep;
-use ebb_model::{Millis, Result, StackRef, text};
-use ebb_store::{at_once, listed_under};
+use ebb_model::{Millis, Result, RunError, StackRef, text};
+use ebb_store::{at_once, listed_under, marks, try_at_once};
 
 use super::not_announced;
 use crate::forecast::Subject;
@@ -56,6 +58,17 @@ pub async fn forecast_leftovers(
         left.next = Some(next);
     }
     Ok(fates.notes)
+}
+
+/// Shows each of these leftovers as saved whose mark says so, although its entry does not.
+pub async fn note_savings(left: &mut [(StackRef, Entry)], site: &Site) -> Result<()> {
+    let data = left.iter_mut().filter(|(_, entry)| entry.is_data_for_choices() && entry.needs_mark() && !entry.is_saved());
+    let reads = data.map(async |(stack, entry)| {
+        let holders = marks::holders(&*site.bucket, &MarkPaths::in_stack(&site.key(stack)).leftover(entry)).await?;
+        entry.note_saving_among(&holders, &stack.region);
+        Ok::<_, RunError>(())
+    });
+    try_at_once(Vec::from_iter(reads)).await.map(drop)
 }
 
 /// Adds to the timeline what the running sweeps of leftovers have announced in the site.

@@ -23,7 +23,7 @@ use ebb_engine::keeps::refuse_kept;
 use ebb_engine::sweep::{Selection, Sweep, SweepRequest, Tree};
 use ebb_model::{Millis, Result, RunError, StackRef, text};
 use ebb_store::at_once;
-pub use leftovers::forecast_leftovers;
+pub use leftovers::{forecast_leftovers, note_savings};
 use notice::SinceNotice;
 pub use still_chosen::still_chosen;
 use stored::StoredStacks;

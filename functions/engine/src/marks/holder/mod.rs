@@ -280,7 +280,10 @@ impl Holder {
     /// Tells a person why the marked resource stays in `run`. The text names the mark's object `path` only if deleting that is
     /// the only way out.
     pub(crate) fn reason(&self, path: &str, run: &Run) -> String {
-        let why = text::brief(&self.why, 400);
+        let mut why = text::brief(&self.why, 400);
+        if self.is_for_unnamed_backup() {
+            why += ", if that still exists, which Ebb cannot ask AWS";
+        }
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
     }
 

@@ -40,3 +40,16 @@ fn what_a_custom_resource_may_have_deleted_since_the_check_is_listed_as_unverifi
         assert_eq!(left.iter().find(|entry| entry.physical_id == "1").unwrap().unverified, unverified, "{custom}");
     }
 }
+
+#[test]
+fn a_log_group_in_another_region_is_unverified_and_its_link_leads_there() {
+    const GROUP: &str = "arn:aws:logs:eu-west-1:123456789012:log-group:/shop/web";
+    let identity = Some(Identity { resource_type: "AWS::Logs::LogGroup".into(), physical_id: GROUP.into() });
+    let group = [Blocker { name: "the log group".into(), class: Class::LeftBehind, identity, explanation: None }];
+    let ended = Bench::new(json!([["Task", "AWS::ECS::TaskDefinition"]])).finished(|task| TaskResult {
+        blockers: task.is_preflight().then(|| check(&group, Permits::default()).blockers),
+        ..succeeds(task)
+    });
+    let [entry] = &Update::from_record(&ended.record).left[..] else { panic!("one entry") };
+    assert!(entry.unverified && entry.link.as_ref().unwrap().contains("eu-west-1"), "{entry:?}");
+}

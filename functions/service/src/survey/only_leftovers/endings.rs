@@ -12,9 +12,6 @@ use ebb_store::cdkd::state_file;
 
 use crate::neighbours::NeighbourFindings;
 
-const VALIDATION_RECORD: &str =
-    "its certificate is gone. Ebb leaves a validation record in its zone, and does not list it any more";
-
 /// Notes the entries that leave the list without an answer of AWS: log groups that a deployed stack takes over, nested stacks
 /// without a state, and validation records.
 pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut NeighbourFindings, states: &AllStates) {
@@ -32,10 +29,12 @@ pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut Neighbou
         if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {
             choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, "its state does not exist any more"));
         }
-        if entry.is_validation_record() && entry.too_young(run).is_none() {
+        if let Some(why) = entry.why_left_for_others()
+            && entry.too_young(run).is_none()
+        {
             let is_chosen = choice.bars.get(id).is_some_and(|bar| bar.code != Code::Retained);
             if !is_chosen && !found.verdict.shared.contains_key(id) {
-                choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, VALIDATION_RECORD));
+                choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, why));
             }
         }
     }

@@ -40,6 +40,24 @@ async fn a_validation_record_marks_no_zone_and_leaves_the_list_unless_it_is_dism
 }
 
 #[tokio::test(start_paused = true)]
+async fn what_any_stack_can_use_by_its_name_leaves_the_list_and_stays_in_aws() {
+    for (resource_type, id, entries) in [
+        ("AWS::Logs::LogGroup", "arn:aws:logs:eu-west-1:123456789012:log-group:/shop/web", 0),
+        ("AWS::ServiceDiscovery::HttpNamespace", "ns-1", 0),
+        ("AWS::EC2::Volume", "vol-1", 1),
+    ] {
+        let fixture = fixture();
+        let entry = json!({
+            "kind": "orphan", "cause": "leftBehind", "id": "S/It", "type": resource_type, "why": "", "leftAt": 1, "physicalId": id,
+            "runId": "1",
+        });
+        fixture.put(LIST, &json!({"version": 8, "entries": [entry]}).to_string());
+        assert!(tidy(&fixture, all()).await.waves.is_empty());
+        assert_eq!(listed(&fixture).len(), entries, "{resource_type}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_stage_leaves_the_list_when_its_api_is_gone() {
     const API: &str = "abcdefghij";
     for (gone, entries) in [(&[API][..], 0), (&[], 2)] {

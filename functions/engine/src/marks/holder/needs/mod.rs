@@ -246,6 +246,11 @@ impl Holder {
         }
     }
 
+    /// Says whether the entry stands for a final backup that AWS has taken by itself, as FSx does. Ebb does not learn its name.
+    pub(super) fn is_for_unnamed_backup(&self) -> bool {
+        self.kind == HolderKind::Lasting && self.found_as == FoundAs::Copy && !self.leaves_copies()
+    }
+
     /// Says whether someone who deletes the holder can take a final snapshot of it.
     fn leaves_copies(&self) -> bool {
         ebb_catalog::find(&self.resource_type).snapshot.is_some()

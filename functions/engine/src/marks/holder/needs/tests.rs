@@ -67,6 +67,14 @@ fn a_snapshot_is_asked_for_by_name_and_one_that_is_not_listed_by_its_source() {
 }
 
 #[test]
+fn a_reason_says_if_no_run_can_ask_about_the_backup() {
+    for (resource_type, is_unknown) in [("AWS::FSx::FileSystem", true), (DATABASE, false)] {
+        let reason = holder(HolderKind::Lasting, 2, &node(resource_type)).reason("path", &run_on(9));
+        assert_eq!(reason.contains("cannot ask AWS"), is_unknown, "{reason}");
+    }
+}
+
+#[test]
 fn a_retained_database_is_asked_for_only_by_a_run_for_leftovers_once_no_list_has_it() {
     let (retained, with_copies) =
         (holder(HolderKind::Resource, 2, &node(DATABASE)), Some((vec![format!("{REGION} orders")], true)));
