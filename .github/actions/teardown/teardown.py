@@ -16,7 +16,7 @@ from step.previews import delete_previews
 from step.report import report_teardowns
 from step.stacks import tear_down_stacks
 
-CANCELLED = "The job was cancelled, but what it has started goes on in AWS. `ebb history` shows what is deleted, and `ebb stop NAME` ends a run that it lists."
+CANCELLED = "The job was cancelled, but what it has started goes on in AWS. `ebb history` lists its runs, and `ebb stop NAME` ends one."
 
 
 def main() -> int:
