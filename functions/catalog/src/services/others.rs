@@ -9,7 +9,9 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::APS::Workspace").holds_data(),
     Type::new("AWS::Assurance::Environment").holds_data(),
     Type::new("AWS::Batch::ComputeEnvironment").duration(MINUTE, 3 * MINUTE),
-    Type::new("AWS::Batch::JobDefinition").has_blockers().note("a log group that it creates in another region is listed as a leftover"),
+    Type::new("AWS::Batch::JobDefinition")
+        .has_blockers()
+        .note("a log group that it creates in another region is listed as a leftover"),
     Type::new("AWS::Batch::JobQueue").duration(20, MINUTE),
     Type::new("AWS::Bedrock::Agent").duration(10, 40),
     // https://github.com/ekristen/aws-nuke/issues/431
