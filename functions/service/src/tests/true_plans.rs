@@ -6,7 +6,7 @@ use ebb_render::report::output::finish_answer;
 use serde_json::{Value, json};
 
 use super::bound::{BUCKET, QUEUE, plain, with_policy};
-use super::scene::{REGION, TABLE, deploy, row, run_of, state, tear_down};
+use super::scene::{TABLE, deploy, row, run_of, state, tear_down};
 use crate::testing::Fixture;
 
 const KEY: &str = "1234abcd-12ab-34cd-56ef-1234567890ab";
