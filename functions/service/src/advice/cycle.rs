@@ -20,11 +20,11 @@ use crate::survey::tree;
 /// How many stacks Ebb follows at most. Each costs a reading of its states.
 const MOST_STACKS: usize = 25;
 
-/// Returns the refusal with the advice for a cycle, if the run's stack is in one and the request has no `goesWith`. It stays as
-/// it is if one of the stacks cannot be torn down or read.
+/// Returns the refusal with the advice for a cycle, if the run's stack is in one. It stays as it is if one of the stacks cannot
+/// be torn down or read.
 pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let is_here = |used_by: &ebb_model::cause::refusal::UsedBy| used_by.stacks.iter().all(|user| user.prefix.is_none());
-    if !refusal.used_by.as_deref().is_some_and(is_here) || !at.run.goes_with.is_empty() {
+    if !refusal.used_by.as_deref().is_some_and(is_here) {
         return refusal;
     }
     let stacks = users_of_users(at).await.unwrap_or_default();

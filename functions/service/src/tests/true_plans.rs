@@ -194,3 +194,20 @@ async fn a_refusal_blames_a_keep_only_if_goes_with_names_the_stack_that_refuses(
         assert_eq!(refusal.used_by.unwrap().notes.concat().contains("goesWith has no effect"), is_blamed, "{named}");
     }
 }
+
+/// A command that has named both members sets `goesWith`. Without `Other`, the advised command would be refused for its sake.
+#[tokio::test(start_paused = true)]
+async fn the_advice_for_a_cycle_that_a_third_stack_needs_names_all_three() {
+    const MAILS: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/mails";
+    let mailer = row("AWS::Lambda::Function", "mailer", json!({"Environment": {"Variables": {"QUEUE": MAILS}}}), &[]);
+    let mut reporter = sender();
+    reporter["physicalId"] = "reporter".into();
+    for run in [run_of("S"), with_other()] {
+        let fixture = Fixture::new();
+        deploy(&fixture, "S", json!({"Jobs": plain(QUEUE, JOBS), "Mailer": mailer}));
+        deploy(&fixture, "Other", json!({"Mails": plain(QUEUE, MAILS), "Sender": sender()}));
+        deploy(&fixture, "Third", json!({"Reporter": reporter}));
+        let used_by = plan(&fixture, &run).await.run_error.unwrap().used_by.unwrap();
+        assert_eq!(Vec::from_iter(used_by.together.iter().map(|user| user.stack.as_str())), ["Other", "Third"]);
+    }
+}
