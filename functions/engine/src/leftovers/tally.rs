@@ -10,6 +10,8 @@ use crate::RunRecord;
 
 const LOGS: &str = "log group";
 const OTHER: &str = "other resource";
+/// Begins the noun of a resource that the tally of another stack may count, too.
+const SHARED: &str = "shared ";
 
 /// Returns what people call a resource of this type: `table`, `DB cluster`. The text is safe to display.
 pub fn noun(resource_type: &str) -> String {
@@ -73,10 +75,14 @@ impl Tally {
     pub fn from_entries<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> Tally {
         let mut tally = Tally::default();
         for entry in entries {
-            let noun = if entry.sort() == Sort::Other { OTHER.to_owned() } else { entry.noun() };
-            *tally.0.entry(noun).or_default() += 1;
+            tally.add("", entry);
         }
         tally
+    }
+
+    fn add(&mut self, lead: &str, entry: &Entry) {
+        let noun = if entry.sort() == Sort::Other { OTHER.to_owned() } else { entry.noun() };
+        *self.0.entry(format!("{lead}{noun}")).or_default() += 1;
     }
 
     /// Counts what a run adds to its list or leaves in it, without what AWS deletes by itself.
@@ -90,7 +96,12 @@ impl Tally {
         }
         // A person dismisses such an entry after deleting its resource by hand.
         left.retain(|entry| !(entry.dismissed && entry.is_begun_create()));
-        Tally::from_entries(left.iter().filter(|entry| entry.kind != Kind::PendingDeletion))
+        let mut tally = Tally::default();
+        for entry in left.iter().filter(|entry| entry.kind != Kind::PendingDeletion) {
+            let is_shared = record.resources.get(&entry.id).is_some_and(|row| row.is_recorded_twice);
+            tally.add(if is_shared { SHARED } else { "" }, entry);
+        }
+        tally
     }
 
     pub fn include(&mut self, other: &Tally) {
@@ -108,17 +119,22 @@ impl Tally {
         self.in_words("")
     }
 
-    /// Describes what exists in AWS: `2 tables, up to 6 log groups`.
+    /// Describes what exists in AWS: `2 tables, up to 6 log groups`. A table that two stacks have retained gives `up to 2 tables`.
     pub fn in_aws(&self) -> String {
         self.in_words("up to ")
     }
 
-    fn in_words(&self, before_logs: &str) -> String {
-        let mut all: Vec<(&str, usize)> = self.0.iter().map(|(noun, n)| (noun.as_str(), *n)).collect();
+    fn in_words(&self, before_unsure: &str) -> String {
+        let mut totals: BTreeMap<&str, usize> = BTreeMap::new();
+        for (noun, n) in &self.0 {
+            *totals.entry(noun.strip_prefix(SHARED).unwrap_or(noun)).or_default() += n;
+        }
+        let mut all = Vec::from_iter(totals);
         all.sort_by_key(|(noun, _)| (*noun == LOGS, *noun == OTHER));
         let mut parts = Vec::new();
         for (noun, n) in all {
-            let lead = if noun == LOGS { before_logs } else { "" };
+            let may_count_twice = n > 1 && self.0.contains_key(&format!("{SHARED}{noun}"));
+            let lead = if noun == LOGS || may_count_twice { before_unsure } else { "" };
             let noun = if noun == OTHER && parts.is_empty() { "resource" } else { noun };
             parts.push(format!("{lead}{}", counted(n, noun)));
         }

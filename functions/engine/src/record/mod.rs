@@ -232,6 +232,8 @@ pub struct ResourceRecord {
     pub wave: u64,
     /// Another stack that records it, too.
     pub shared: Option<Shared>,
+    /// It is retained for a cause of its own, and another stack records it, too. So the lists of both can get an entry for it.
+    pub is_recorded_twice: bool,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
     /// A state needs it, so it must continue to work, also with what it needs outside the run.

@@ -1,5 +1,6 @@
 //! A plan shows what its teardown then does, also if another stack or another state has a part in that.
 
+use ebb_engine::leftovers::Tally;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::{Code, Run, RunResult};
 use ebb_render::report::output::finish_answer;
@@ -209,5 +210,18 @@ async fn the_advice_for_a_cycle_that_a_third_stack_needs_names_all_three() {
         deploy(&fixture, "Third", json!({"Reporter": reporter}));
         let used_by = plan(&fixture, &run).await.run_error.unwrap().used_by.unwrap();
         assert_eq!(Vec::from_iter(used_by.together.iter().map(|user| user.stack.as_str())), ["Other", "Third"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_table_that_two_stacks_retain_does_not_count_as_two() {
+    for (other_table, expected) in [("orders", "up to 2 tables"), ("carts", "2 tables")] {
+        let fixture = Fixture::new();
+        deploy(&fixture, "S", json!({"Orders": with_policy(plain(TABLE, "orders"), "Retain")}));
+        deploy(&fixture, "Other", json!({"Orders": with_policy(plain(TABLE, other_table), "Retain")}));
+        let mut tally = Tally::left_by(&tear_down(&fixture, run_of("S"), &[]).await);
+        assert_eq!(tally.in_aws(), "1 table");
+        tally.include(&Tally::left_by(&tear_down(&fixture, run_of("Other"), &[]).await));
+        assert_eq!(tally.in_aws(), expected);
     }
 }

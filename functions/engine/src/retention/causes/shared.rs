@@ -38,6 +38,12 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     // A resource that is retained for another cause is not handed over. But the other stack uses it, so what it needs stays, too.
     let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
+    for &node in &retained {
+        let is_recorded_twice = found.contains_key(state.id(node));
+        if let Some(row) = state.row_mut(node) {
+            row.is_recorded_twice |= is_recorded_twice;
+        }
+    }
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
     record.resources = resources;
     let links = Links::from_graph(graph, &record.run.region);
