@@ -283,6 +283,9 @@ impl Holder {
         let mut why = text::brief(&self.why, 400);
         if self.is_for_unnamed_backup() {
             why += ", if that still exists, which Ebb cannot ask AWS";
+        } else if self.resource_type == "AWS::CloudFormation::Stack" && !self.kind.is_choice() {
+            // Only a run for the leftovers of its parent notices that.
+            why += ", unless that nested stack has been torn down since";
         }
         if self.is_unread || !run.allows(RequestOption::ConfirmResources) { format!("{why} (see {path})") } else { why }
     }

@@ -75,6 +75,14 @@ fn a_reason_says_if_no_run_can_ask_about_the_backup() {
 }
 
 #[test]
+fn a_reason_says_that_a_nested_stack_may_be_gone() {
+    for (resource_type, may_be_gone) in [("AWS::CloudFormation::Stack", true), (DATABASE, false)] {
+        let reason = holder(HolderKind::Resource, 2, &node(resource_type)).reason("path", &run_on(9));
+        assert_eq!(reason.contains("torn down since"), may_be_gone, "{reason}");
+    }
+}
+
+#[test]
 fn a_retained_database_is_asked_for_only_by_a_run_for_leftovers_once_no_list_has_it() {
     let (retained, with_copies) =
         (holder(HolderKind::Resource, 2, &node(DATABASE)), Some((vec![format!("{REGION} orders")], true)));
