@@ -53,11 +53,12 @@ def test_a_stack_of_cloudformation_is_refused_without_a_mail_or_an_alarm(app, eb
     assert ebb("list", stack.name, "--json").json["stacks"][0]["needsAttention"]
 
 
-def test_it_names_a_protection_that_it_switches_off(app, ebb):
-    stack = seed.StackBuilder(app.emulator, "Protected")
+@pytest.mark.parametrize(("name", "flags"), [("Protected", []), ("Patient", ["--lock-wait", "60"])])
+def test_it_names_a_protection_that_it_switches_off(app, ebb, name, flags):
+    stack = seed.StackBuilder(app.emulator, name)
     seed.table(stack, "Carts", protected=True)
     stack.write()
-    ran = ebb("destroy", stack.name, "--yes", "--remove-protection")
+    ran = ebb("destroy", stack.name, "--yes", "--remove-protection", *flags)
     assert ran.code == 0 and "is switched off" in ran.out and len(teardowns(app, stack)) == 1
 
 

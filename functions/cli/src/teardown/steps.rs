@@ -125,7 +125,11 @@ impl Steps<'_> {
     /// Makes the `plan` unless there is one, shows it, and asks.
     pub(super) async fn prepare(&self, request: &Request, plan: Option<Plan>) -> Result<Prepared> {
         let prepared = match plan {
-            _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }.into()),
+            _ if self.is_blind() => {
+                let mut request = request.clone();
+                request.context.is_own_plan = !self.route.is_by_event() && self.can_show_own_plan(&request);
+                Prepared::Ready(Ready { request, is_silent: false }.into())
+            }
             Some(plan) => self.review(request, plan, Layout::Alone)?,
             None if let Some(request) = self.without_plan(request).await => {
                 return Ok(Prepared::Ready(Ready { request, is_silent: false }.into()));
@@ -139,12 +143,16 @@ impl Steps<'_> {
         Ok(prepared)
     }
 
-    /// Returns the request with its region, if its teardown needs no dry run. With `--yes`, no one reads a plan before the deletes,
-    /// so the teardown of one stack can show its own. A command that does not wait for it would show none. The plan of leftovers
+    /// Says whether the teardown can show its own plan. A command that does not wait for it would show none. The plan of leftovers
     /// also chooses among them, and the plans of several stacks give their order.
+    fn can_show_own_plan(&self, request: &Request) -> bool {
+        self.wait == Wait::UntilEnded && !self.has_several && !request.is_of_leftovers()
+    }
+
+    /// Returns the request with its region, if its teardown needs no dry run. With `--yes`, no one reads a plan before the deletes.
     async fn without_plan(&self, request: &Request) -> Option<Request> {
         let Route::Direct(app) = &self.route else { return None };
-        if self.mode != Mode::Yes || self.wait != Wait::UntilEnded || self.has_several || request.is_of_leftovers() {
+        if self.mode != Mode::Yes || !self.can_show_own_plan(request) {
             return None;
         }
         let _busy = self.screen.busy(format!("Checking {}", request.stack));

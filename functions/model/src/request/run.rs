@@ -84,8 +84,8 @@ pub struct Run {
     /// Its command has named other stacks, which are or may be locked. So its report advises no teardown of this one alone.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_one_of_several: bool,
-    /// It is a teardown that also stands for its dry run. So it makes all checks of a dry run before its first delete, and a
-    /// refusal that would have ended the dry run does not fail its execution.
+    /// It is a teardown that also stands for its dry run. So it makes all checks of a dry run before its first delete. Unless it
+    /// waits for locks, a refusal that would have ended the dry run does not fail its execution.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_own_plan: bool,
     /// What the check has saved of the data in `retain_resources`. Every end of the run tells that.

@@ -129,7 +129,9 @@ pub fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
 
 fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {
     // A failed execution sets off the alarm, which the refusal of a dry run does not. A guard refuses no dry run.
-    let is_refused_as_plan = run.is_own_plan && output.result == RunResult::Refused && output.refusal != Some(Refusal::Guarded);
+    // After a wait for a lock, the command that would tell of the refusal may have ended.
+    let is_watched_plan = run.is_own_plan && run.options.lock_wait == 0;
+    let is_refused_as_plan = is_watched_plan && output.result == RunResult::Refused && output.refusal != Some(Refusal::Guarded);
     FinishAnswer::new(output.result, output.result.succeeds_in(run.dry_run) || is_refused_as_plan, json!(output))
 }
 

@@ -2,8 +2,8 @@
 
 use ebb_engine::leftovers::Tally;
 use ebb_engine::{RunRecord, Status};
-use ebb_model::{Code, Run, RunResult};
-use ebb_render::report::output::finish_answer;
+use ebb_model::{Code, Refusal, Run, RunResult};
+use ebb_render::report::output::{finish_answer, without_record};
 use serde_json::{Value, json};
 
 use super::bound::{BUCKET, QUEUE, plain, with_policy};
@@ -223,5 +223,21 @@ async fn a_table_that_two_stacks_retain_does_not_count_as_two() {
         assert_eq!(tally.in_aws(), "1 table");
         tally.include(&Tally::left_by(&tear_down(&fixture, run_of("Other"), &[]).await));
         assert_eq!(tally.in_aws(), expected);
+    }
+}
+
+/// The command that waits for a lock may have ended by then, so only the mail and the alarm tell of the refusal.
+#[test]
+fn a_teardown_that_stands_for_its_plan_is_refused_quietly_unless_it_waits_for_locks() {
+    for (is_own_plan, lock_wait, refusal, is_quiet) in [
+        (true, 0, Refusal::InCloudFormation, true),
+        (true, 60, Refusal::InCloudFormation, false),
+        (false, 0, Refusal::InCloudFormation, false),
+        (true, 0, Refusal::Guarded, false),
+    ] {
+        let mut run = Run { is_own_plan, ..run_of("S") };
+        run.options.lock_wait = lock_wait;
+        let answer = without_record(&run, &refusal.because("the stack stays"));
+        assert_eq!(answer.fail.error.is_none(), is_quiet, "{is_own_plan} {lock_wait} {refusal:?}");
     }
 }
