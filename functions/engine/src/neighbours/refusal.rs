@@ -129,15 +129,19 @@ fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
     Used { by, id: text::display(id), ..Used::default() }
 }
 
-/// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can be torn down
-/// first.
-pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> RunError {
+/// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the other `members`, because none can be torn
+/// down first. The stacks `outside` use the cycle, and have to go before it.
+pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, members: Vec<User>, outside: &[User]) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
     let uses = uses_in_words(run, used_by);
-    let names = list(&others.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
-    refusal.message = format!("{uses}. {CYCLE}. Tear it down together with {names}, in one sweep or one `ebb destroy`");
+    let names = |stacks: &[User]| list(&stacks.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
+    refusal.message =
+        format!("{uses}. {CYCLE}. Tear it down together with {}, in one sweep or one `ebb destroy`", names(&members));
+    if !outside.is_empty() {
+        refusal.message += &format!(", after {}", names(outside));
+    }
     used_by.note(CYCLE);
-    used_by.together = others;
+    used_by.together = members;
     refusal
 }
 

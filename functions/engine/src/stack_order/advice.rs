@@ -65,7 +65,7 @@ pub fn in_order(run: &Run, asked: &[Asked]) -> Vec<User> {
 /// The `refusal` of `run` with all stacks that have to be torn down first, or with the reason why one of them cannot be.
 pub fn with_answers(mut refusal: RunError, run: &Run, asked: &[Asked]) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
-    let is_indirect = |one: &&Asked| !used_by.stacks.iter().any(|user| user.is_same(&one.user));
+    let is_indirect = |one: &&Asked| !used_by.stacks.iter().chain(&used_by.together).any(|user| user.is_same(&one.user));
     let indirect: Vec<String> = asked.iter().filter(is_indirect).map(|one| one.user.stack.clone()).collect();
     if let Some((held, why)) = asked.iter().find_map(|one| Some((&one.user.stack, one.hold()?))) {
         let uses = text::cut(&text::first(&used_by.uses, NAMED, "; "), 340);

@@ -186,7 +186,7 @@ pub struct UsedBy {
     /// Their imports form a cycle, so that no order tears them down. The message has the way out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_stuck: bool,
-    /// If the stack is in a cycle, so that none can be deleted first: all other stacks that have to be deleted with it.
+    /// If the stack is in a cycle, so that none can be deleted first: the other members, which have to be deleted with it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub together: Vec<User>,
     /// Who uses what, for people.
@@ -206,6 +206,12 @@ impl UsedBy {
     /// In bytes of JSON. The Cause of an execution has 32 KiB.
     const ROOM: usize = 12 * 1024;
     const ROOM_OF_USED: usize = 4 * 1024;
+
+    /// Returns the `stacks` that are not in the stack's cycle, so that they can be torn down first.
+    pub fn first(&self) -> Vec<User> {
+        let is_member = |user: &&User| self.together.iter().any(|member| member.is_same(user));
+        self.stacks.iter().filter(|user| !is_member(user)).cloned().collect()
+    }
 
     /// Shortens `used`, `uses` and at last `stacks` to fit into the Cause of an execution, and counts what it removes in `more`.
     pub fn fit(&mut self) {

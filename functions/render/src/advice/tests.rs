@@ -175,6 +175,23 @@ fn a_stack_that_only_has_an_equal_name_is_not_the_first_to_go() {
 }
 
 #[test]
+fn a_stack_that_uses_a_cycle_goes_before_it() {
+    let result_for = |request: Value, by_name: bool| {
+        let member = json!({"stack": "Pong", "region": "r"});
+        let used_by = json!({"stacks": [{"stack": "Third", "region": "r", "byName": by_name}, member], "together": [member]});
+        let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Jobs"]}}]);
+        let output = json!({"result": "ActiveImports", "region": "r", "usedBy": used_by, "choices": choices});
+        commands(&request, output).join("; ").replace(" --stack-region r", "")
+    };
+    let (teardowns, leave) = ("ebb destroy Third; ebb destroy Third Pong S", "ebb destroy S --retain-resource Jobs");
+    assert_eq!(result_for(json!({"stack": "S"}), false), format!("{teardowns}; {leave}"));
+    assert_eq!(result_for(json!({"stack": "S"}), true), format!("{leave}; {teardowns}"));
+    let retaining = result_for(json!({"stack": "S", "retainResources": ["Keep"]}), false);
+    let in_order = "ebb destroy Third; ebb destroy S --retain-resource Keep --goes-with r/Pong; ebb destroy Pong;";
+    assert!(retaining.starts_with(in_order), "{retaining}");
+}
+
+#[test]
 fn the_command_of_a_next_input_has_the_stack_of_that_input() {
     let inputs = json!([{"effect": "To delete it", "input": {"stack": "S~Stray", "allowNestedChild": true, "prefix": "cdkd"}}]);
     let output = json!({"result": "Deleted", "nextInputs": inputs});

@@ -22,7 +22,7 @@ impl Ways<'_> {
 
     /// One command for the stack and its users, if that makes those of [`Self::for_users`] needless.
     pub(super) fn for_all_at_once(&self, used_by: &UsedBy) -> Option<Hint> {
-        let is_cycle = used_by.is_stuck || !used_by.together.is_empty();
+        let is_cycle = used_by.is_stuck || !used_by.together.is_empty() && used_by.first().is_empty();
         let is_held = used_by.stacks.iter().any(|user| user.is_held);
         if is_cycle || is_held || used_by.more.contains_key("stacks") || self.has_own_options() {
             return None;
@@ -47,16 +47,19 @@ impl Ways<'_> {
 
     /// Returns the teardowns of the stacks that use this one, and then that of this stack, alone or with them.
     fn for_free_users(&self, used_by: &UsedBy) -> Vec<Hint> {
-        if !used_by.together.is_empty() {
+        let first = used_by.first();
+        if first.is_empty() && !used_by.together.is_empty() {
             return self.for_cycle(&used_by.together);
         }
         let mut hints = Vec::new();
-        for users in used_by.stacks.chunk_by(|a, b| (a.by_name, &a.prefix, &a.region) == (b.by_name, &b.prefix, &b.region)) {
+        for users in first.chunk_by(|a, b| (a.by_name, &a.prefix, &a.region) == (b.by_name, &b.prefix, &b.region)) {
             let purpose = if users[0].by_name { Purpose::DestroyUsersByName } else { Purpose::DestroyUsers };
             hints.extend(self.destroy_plainly(purpose, users));
         }
         // Without its flags, the command for all would be refused, or would delete what the request retains.
-        if self.has_own_options() {
+        if self.has_own_options() && !used_by.together.is_empty() {
+            hints.extend(self.for_cycle(&used_by.together));
+        } else if self.has_own_options() {
             hints.push(self.destroy(Purpose::DestroyAfterUsers, &self.request));
         } else if !used_by.more.contains_key("stacks") {
             hints.extend(self.destroy_plainly(Purpose::DestroyAllInAnyOrder, &self.and_own(&used_by.stacks)));

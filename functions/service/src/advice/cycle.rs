@@ -20,28 +20,33 @@ use crate::survey::tree;
 /// How many stacks Ebb follows at most. Each costs a reading of its states.
 const MOST_STACKS: usize = 25;
 
-/// Returns the refusal with the advice for a cycle, if the run's stack is in one. It stays as it is if one of the stacks cannot
-/// be torn down or read.
-pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+/// A refusal with the advice for a cycle, if the run's stack is in one.
+pub(super) struct Advised {
+    pub(super) refusal: RunError,
+    /// Whether a stack that is no member uses the cycle.
+    pub(super) is_used_from_outside: bool,
+}
+
+/// Adds the advice for a cycle to the refusal. It stays as it is if one of the stacks cannot be torn down or read.
+pub(super) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> Advised {
+    let plain = |refusal| Advised { refusal, is_used_from_outside: false };
     let is_here = |used_by: &ebb_model::cause::refusal::UsedBy| used_by.stacks.iter().all(|user| user.prefix.is_none());
     if !refusal.used_by.as_deref().is_some_and(is_here) {
-        return refusal;
+        return plain(refusal);
     }
     let stacks = users_of_users(at).await.unwrap_or_default();
     if let Some(why) = named::stuck_cycle(&stacks) {
-        return refusal_of_stuck_cycle(refusal, at.run, &why);
+        return plain(refusal_of_stuck_cycle(refusal, at.run, &why));
     }
-    let is_own = |stack: &str, region: &str| stack == at.run.stack && region == at.run.region;
-    let group = named::group(&stacks).into_iter().flat_map(|group| group.stacks);
-    if !group.into_iter().any(|row| is_own(&row.stack, &row.region) && !row.goes_with.is_empty()) {
-        return refusal;
+    let rows = named::group(&stacks).map(|group| group.stacks).unwrap_or_default();
+    let own = rows.iter().find(|row| row.stack == at.run.stack && row.region == at.run.region);
+    let Some(own) = own.filter(|own| !own.goes_with.is_empty()) else { return plain(refusal) };
+    let (mut members, mut outside) = (Vec::new(), Vec::new());
+    for row in rows.iter().filter(|row| row.n != own.n) {
+        let user = User { stack: row.stack.clone(), region: row.region.clone(), ..User::default() };
+        if own.goes_with.contains(&row.n) { members.push(user) } else { outside.push(user) }
     }
-    let others = stacks.into_iter().filter(|other| !is_own(&other.stack, &other.region));
-    refusal_of_cycle(
-        refusal,
-        at.run,
-        others.map(|NamedStack { stack, region, .. }| User { stack, region, ..User::default() }).collect(),
-    )
+    Advised { refusal: refusal_of_cycle(refusal, at.run, members, &outside), is_used_from_outside: !outside.is_empty() }
 }
 
 /// The run's stack, and all that need it directly or through others. Empty if these are too many.

@@ -45,7 +45,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 
 /// Tries the advice of the `refusal`, and returns it without the advice that would be refused in its turn.
 pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
-    let mut refusal = cycle::advise(at, refusal).await;
+    let cycle::Advised { mut refusal, is_used_from_outside } = cycle::advise(at, refusal).await;
     if let Some(used_by) = &mut refusal.used_by {
         for member in &mut used_by.together {
             member.is_in_one_region = is_in_one_region(at, &at.run.prefix, &member.stack).await;
@@ -54,6 +54,11 @@ pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError 
     let is_cycle = |used_by: &UsedBy| used_by.is_stuck || !used_by.together.is_empty();
     if let Some(used_by) = refusal.used_by.as_deref().filter(|used_by| !is_cycle(used_by)) {
         let asked = ask_users(at, used_by.stacks.clone()).await;
+        refusal = with_answers(refusal, at.run, &asked);
+    } else if let Some(used_by) = refusal.used_by.as_deref().filter(|_| is_used_from_outside) {
+        // The users of every member have to go first, also if `goesWith` has spared this run the member's refusal.
+        let alone = Run { goes_with: Vec::new(), ..at.run.clone() };
+        let asked = ask_users(Neighbourhood { run: &alone, ..at }, [used_by.first(), used_by.together.clone()].concat()).await;
         refusal = with_answers(refusal, at.run, &asked);
     }
     for choice in std::mem::take(&mut refusal.choices) {

@@ -477,12 +477,13 @@ async fn a_sweep_and_the_command_start_the_same_stacks_with_the_same_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_none_to_go_first() {
+async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_no_member_to_go_first() {
     let ring = [("A", "B"), ("B", "C"), ("C", "A"), ("Web", "B"), ("Tool", "Web")].map(|(by, on)| (by, naming(by, &topic(on))));
     let fixture = bucket(&[], &ring);
-    for (stack, commands) in
-        [("A", vec!["ebb destroy C B Web Tool A"]), ("Web", vec!["ebb destroy Tool", "ebb destroy Tool Web"])]
-    {
+    for (stack, commands) in [
+        ("A", vec!["ebb destroy Tool Web", "ebb destroy Tool Web B C A"]),
+        ("Web", vec!["ebb destroy Tool", "ebb destroy Tool Web"]),
+    ] {
         let asked = json!({"stack": stack, "dryRun": true});
         let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
         assert_eq!(output.message.contains("so none can be deleted first"), stack == "A", "{}", output.message);
