@@ -44,6 +44,8 @@ pub struct ResourceProgress {
     pub why: Option<String>,
     /// For a delete that AWS has not finished, or a check that Ebb repeats.
     pub wait: Option<ResourceWait>,
+    /// The resource of this stack whose part it is, if another stack records that one and will delete the part with it.
+    pub part_of: Option<String>,
 }
 
 /// What a resource waits for, and until when. `why` has the details.
@@ -127,6 +129,7 @@ impl RunProgress {
             is_guarded: row.guard().is_some(),
             why: why(row).map(|why| text::brief(why, MAX_WHY)),
             wait: ResourceWait::from_row(row),
+            part_of: row.shared.as_ref().and_then(|shared| shared.part_of.clone()),
         };
         let left_ms = graph.map(|graph| {
             let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());
@@ -143,11 +146,12 @@ impl RunProgress {
     }
 
     /// Returns what a teardown deletes and what is lost with that, or `None` while its checks can still refuse it or change that.
-    pub fn plan_of_teardown(record: &RunRecord) -> Option<Box<RunProgress>> {
+    /// `graph` has the resources that the states still record.
+    pub fn plan_of_teardown(record: &RunRecord, graph: Option<&Graph>) -> Option<Box<RunProgress>> {
         if !record.takes_effect() {
             return None;
         }
-        let mut plan = RunProgress::from_record(&record.as_dry_run(), None, record.at);
+        let mut plan = RunProgress::from_record(&record.as_dry_run(graph)?, None, record.at);
         // Only a dry run tries whether another option would delete what stays.
         for affected in plan.effects.iter_mut().flat_map(|group| &mut group.resources) {
             affected.option = None;

@@ -78,7 +78,7 @@ impl StackPlan {
 
     /// Returns the resources that the teardown would delete.
     pub(super) fn deleted(&self) -> impl Iterator<Item = &ResourceProgress> {
-        self.resources.iter().filter(|one| one.status == Status::Waiting && !one.is_guarded)
+        self.resources.iter().filter(|one| is_deleted(one))
     }
 
     /// Counts the resources that the teardown would delete, or returns `None` if they are not known.
@@ -99,13 +99,18 @@ impl StackPlan {
     }
 }
 
+/// Says whether the teardown would delete the resource.
+fn is_deleted(resource: &ResourceProgress) -> bool {
+    resource.status == Status::Waiting && !resource.is_guarded
+}
+
 /// Counts the resources that have an effect of this kind.
 fn count_of(effects: &[EffectGroup], kind: EffectKind) -> usize {
     effects.iter().filter(|group| group.kind == kind).map(|group| group.count).sum()
 }
 
-/// The plans as parts of one. Of two stacks that record a resource, the first retains it and the last deletes it, so it does not stay.
-/// The members of a cycle all plan to delete it, and it counts only for the first of them.
+/// The plans as parts of one. Of two stacks that record a resource, the first retains it and the last deletes it, so neither it nor
+/// its parts stay. If several plan to delete it, as the members of a cycle do, or to retain it, it counts only for the first of them.
 pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
     let places = Places::among(plans.iter().map(|plan| [plan.region.as_str(), plan.account.as_str()]));
     let mut deleted = BTreeSet::new();
@@ -115,10 +120,15 @@ pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
     let (mut parts, mut counted) = (Vec::new(), BTreeSet::new());
     for plan in plans {
         let going = plan.resources.iter().filter(|one| plan.identity(one).is_some_and(|identity| deleted.contains(&identity)));
-        let going: BTreeSet<&str> = going.map(|one| one.id.as_str()).collect();
+        let mut going: BTreeSet<&str> = going.map(|one| one.id.as_str()).collect();
         let mut repeated = BTreeSet::new();
-        for one in plan.deleted().filter(|one| is_whole_address(&one.resource_type)) {
-            if plan.identity(one).is_some_and(|identity| !counted.insert(identity)) {
+        for one in &plan.resources {
+            if one.part_of.as_deref().is_some_and(|whole| going.contains(whole)) {
+                going.insert(&one.id);
+            }
+            let is_retained = one.status == Status::Retained;
+            let is_counted = (is_retained || is_deleted(one)) && is_whole_address(&one.resource_type);
+            if is_counted && plan.identity(one).is_some_and(|identity| !counted.insert((identity, is_retained))) {
                 repeated.insert(one.id.as_str());
             }
         }
@@ -126,9 +136,9 @@ pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
         part.label = text::display(&format!("{}{}", plan.stack, places.suffix(&plan.region, &plan.account)));
         part.resources.retain(|one| !repeated.contains(one.id.as_str()));
         for group in &mut part.effects {
-            let elsewhere = if group.kind == EffectKind::Retained { &going } else { &repeated };
+            let is_retained = group.kind == EffectKind::Retained;
             let unlisted = group.count.saturating_sub(group.resources.len());
-            group.resources.retain(|one| !elsewhere.contains(one.id.as_str()));
+            group.resources.retain(|one| !(repeated.contains(one.id.as_str()) || is_retained && going.contains(one.id.as_str())));
             group.count = group.resources.len() + unlisted;
         }
         parts.push(part);

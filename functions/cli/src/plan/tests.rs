@@ -46,6 +46,23 @@ fn what_the_members_of_a_cycle_both_record_is_lost_once() {
 }
 
 #[test]
+fn what_two_stacks_retain_stays_once() {
+    let orders = ["Orders".to_owned()];
+    let shown = printed(&[with_tables("A", &orders, Status::Retained), with_tables("B", &orders, Status::Retained)]);
+    assert!(shown.matches("DynamoDB::Table").count() == 1 && shown.contains("0 to delete, 1 to retain"), "{shown}");
+}
+
+#[test]
+fn a_part_stays_only_if_the_shared_resource_does() {
+    for (later, to_retain) in [(Status::Waiting, "0 to retain"), (Status::Retained, "2 to retain")] {
+        let mut first = with_tables("A", &["Orders".to_owned(), "Part".to_owned()], Status::Retained);
+        first.resources[1].part_of = Some(first.resources[0].id.clone());
+        let shown = printed(&[first, with_tables("B", &["Orders".to_owned()], later)]);
+        assert!(shown.contains(to_retain), "{shown}");
+    }
+}
+
+#[test]
 fn a_name_with_spaces_stays_on_one_line() {
     let path = "Group/from PreviewApiLbGroup248D1419:{IndirectPort} to the shared database";
     let mut plan = with_tables("A", &["Orders".to_owned()], Status::Waiting);

@@ -34,7 +34,7 @@ pub(super) async fn for_teardown(execution: &str, with_plan: bool, deps: &Overvi
     let bucket = deps.services.accounts.bucket(&run).await?;
     let Some(recorded) = record::read(&*bucket, &run).await? else { return Ok(None) };
     let graph = state_file::graph(&*bucket, &recorded.record).await;
-    let plan = if with_plan { RunProgress::plan_of_teardown(&recorded.record) } else { None };
+    let plan = if with_plan { RunProgress::plan_of_teardown(&recorded.record, graph.as_ref()) } else { None };
     Ok(Some(RunProgress { plan, ..RunProgress::from_record(&recorded.record, graph.as_ref(), deps.services.clock.now()) }))
 }
 

@@ -10,7 +10,7 @@ use crate::RunRecord;
 
 const LOGS: &str = "log group";
 const OTHER: &str = "other resource";
-/// Begins the noun of a resource that the tally of another stack may count, too.
+/// Begins the key that says how many of a noun's resources the tally of another stack may count, too.
 const SHARED: &str = "shared ";
 
 /// Returns what people call a resource of this type: `table`, `DB cluster`. The text is safe to display.
@@ -66,6 +66,7 @@ impl Entry {
 }
 
 /// Counts leftovers by words for people, such as `table` and `log group`. AWS may not have made each log group.
+/// A key such as `shared table` says how many of the tables another stack records, too, and may count again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(transparent)]
@@ -99,7 +100,10 @@ impl Tally {
         let mut tally = Tally::default();
         for entry in left.iter().filter(|entry| entry.kind != Kind::PendingDeletion) {
             let is_shared = record.resources.get(&entry.id).is_some_and(|row| row.is_recorded_twice);
-            tally.add(if is_shared { SHARED } else { "" }, entry);
+            tally.add("", entry);
+            if is_shared {
+                tally.add(SHARED, entry);
+            }
         }
         tally
     }
@@ -125,11 +129,8 @@ impl Tally {
     }
 
     fn in_words(&self, before_unsure: &str) -> String {
-        let mut totals: BTreeMap<&str, usize> = BTreeMap::new();
-        for (noun, n) in &self.0 {
-            *totals.entry(noun.strip_prefix(SHARED).unwrap_or(noun)).or_default() += n;
-        }
-        let mut all = Vec::from_iter(totals);
+        let nouns = self.0.iter().filter(|(noun, _)| !noun.starts_with(SHARED));
+        let mut all: Vec<(&str, usize)> = nouns.map(|(noun, n)| (noun.as_str(), *n)).collect();
         all.sort_by_key(|(noun, _)| (*noun == LOGS, *noun == OTHER));
         let mut parts = Vec::new();
         for (noun, n) in all {

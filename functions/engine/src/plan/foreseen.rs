@@ -7,7 +7,8 @@ use ebb_model::json::is_default;
 use ebb_model::{Result, RunResult};
 use serde::{Deserialize, Serialize};
 
-use crate::{ResourceRecord, RunRecord, Status};
+use crate::retention::causes::shared;
+use crate::{Graph, ResourceRecord, RunRecord, Status};
 
 /// What is noted about one resource.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -133,10 +134,13 @@ impl RunRecord {
     }
 
     /// Returns the record of a teardown as that of a dry run, in which each delete is still to come. Even one that has failed
-    /// may have emptied its bucket.
-    #[must_use]
-    pub fn as_dry_run(&self) -> RunRecord {
+    /// may have emptied its bucket. A teardown settles its shared resources last, so foreseeing their fate needs the `graph`, and
+    /// gives `None` without one.
+    pub fn as_dry_run(&self, graph: Option<&Graph>) -> Option<RunRecord> {
         let mut record = self.clone();
+        if record.resources.values().any(|row| row.shared.is_some() && row.status == Status::Waiting) {
+            shared::foresee_in(&mut record, graph?);
+        }
         record.run.dry_run = true;
         record.run_error = None;
         for row in record.resources.values_mut() {
@@ -144,7 +148,7 @@ impl RunRecord {
                 row.status = Status::Waiting;
             }
         }
-        record
+        Some(record)
     }
 
     /// Returns what the run stores of its plan, or `None` if it is not bound to one.

@@ -288,9 +288,10 @@ pub struct Shared {
     /// The logical id there and the stack, display-safe.
     pub with: String,
     pub stage: SharedStage,
-    /// Whether the other stack records only the resource that this one is a part of, as a policy is of its role.
+    /// If the other stack records only the resource that this one is a part of, as a policy is of its role: that resource
+    /// (`stack/LogicalId`).
     #[serde(default, skip_serializing_if = "is_default")]
-    pub is_part: bool,
+    pub part_of: Option<String>,
 }
 
 /// How far a stack has given up a resource that another one records, too.

@@ -140,7 +140,7 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
 fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
     let cause = |row: &ResourceRecord| match Cause::from_retained_row(row) {
         // A part is left to whichever stack deletes its whole, so it does not hold that.
-        Some(Cause::Shared) if row.shared.as_ref().is_some_and(|shared| shared.is_part) => None,
+        Some(Cause::Shared) if row.shared.as_ref().is_some_and(|shared| shared.part_of.is_some()) => None,
         // `shared` has decided what else stays with a resource that another stack records.
         Some(Cause::Shared) => Some(Cause::Skipped),
         None if row.has_reason(Code::Guarded) => Some(Cause::Guard),

@@ -1,13 +1,17 @@
 //! A plan shows what its teardown then does, also if another stack or another state has a part in that.
 
+use std::cell::RefCell;
+
+use ebb_api::progress::RunProgress;
 use ebb_engine::leftovers::Tally;
-use ebb_engine::{RunRecord, Status};
-use ebb_model::{Code, Refusal, Run, RunResult};
+use ebb_engine::{RunRecord, Status, migrate};
+use ebb_model::{Bucket, Code, Refusal, Run, RunResult};
 use ebb_render::report::output::{finish_answer, without_record};
+use ebb_store::cdkd::state_file;
 use serde_json::{Value, json};
 
 use super::bound::{BUCKET, QUEUE, plain, with_policy};
-use super::scene::{TABLE, deploy, row, run_of, state, tear_down};
+use super::scene::{TABLE, deploy, row, run_of, state, tear_down, tear_down_while};
 use crate::testing::Fixture;
 
 const KEY: &str = "1234abcd-12ab-34cd-56ef-1234567890ab";
@@ -177,7 +181,8 @@ async fn an_inline_policy_stays_with_a_shared_role_and_does_not_hold_it() {
     let policy = row("AWS::IAM::Policy", "Inline", json!({"PolicyName": "Inline", "Roles": ["deployer"]}), &["Role"]);
     deploy(&fixture, "S", json!({"Inline": policy, "Role": role}));
     deploy(&fixture, "Other", json!({"Role": role}));
-    let [_, teardown] = assert_agree(&fixture, run_of("S"), &[("Inline", Status::Retained), ("Role", Status::Retained)]).await;
+    let [plan, teardown] = assert_agree(&fixture, run_of("S"), &[("Inline", Status::Retained), ("Role", Status::Retained)]).await;
+    assert_eq!(RunProgress::from_record(&plan, None, 0).resources[0].part_of.as_deref(), Some("S/Role"));
     assert_eq!(teardown.ended.unwrap().result, RunResult::Deleted);
 }
 
@@ -196,21 +201,52 @@ async fn a_refusal_blames_a_keep_only_if_goes_with_names_the_stack_that_refuses(
     }
 }
 
-/// A command that has named both members sets `goesWith`. Without `Other`, the advised command would be refused for its sake.
+/// A command that has named both members sets `goesWith`. `Third` is no member, and its equal name may mean nothing.
 #[tokio::test(start_paused = true)]
-async fn the_advice_for_a_cycle_that_a_third_stack_needs_names_all_three() {
+async fn the_advice_for_a_cycle_tells_its_members_from_a_stack_that_only_uses_it() {
     const MAILS: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/mails";
-    let mailer = row("AWS::Lambda::Function", "mailer", json!({"Environment": {"Variables": {"QUEUE": MAILS}}}), &[]);
-    let mut reporter = sender();
-    reporter["physicalId"] = "reporter".into();
-    for run in [run_of("S"), with_other()] {
+    let using =
+        |name: &str, variables: Value| row("AWS::Lambda::Function", name, json!({"Environment": {"Variables": variables}}), &[]);
+    let jobs = row(QUEUE, JOBS, json!({"QueueName": "jobs"}), &[]);
+    for (run, variables, by_name) in [
+        (run_of("S"), json!({"QUEUE": JOBS}), false),
+        (run_of("S"), json!({"QUEUE": MAILS}), false),
+        (run_of("S"), json!({"QUEUE_NAME": "jobs"}), true),
+        (with_other(), json!({"QUEUE": JOBS}), false),
+        (with_other(), json!({"QUEUE_NAME": "jobs"}), true),
+    ] {
         let fixture = Fixture::new();
-        deploy(&fixture, "S", json!({"Jobs": plain(QUEUE, JOBS), "Mailer": mailer}));
+        deploy(&fixture, "S", json!({"Jobs": jobs, "Mailer": using("mailer", json!({"QUEUE": MAILS}))}));
         deploy(&fixture, "Other", json!({"Mails": plain(QUEUE, MAILS), "Sender": sender()}));
-        deploy(&fixture, "Third", json!({"Reporter": reporter}));
-        let used_by = plan(&fixture, &run).await.run_error.unwrap().used_by.unwrap();
-        assert_eq!(Vec::from_iter(used_by.together.iter().map(|user| user.stack.as_str())), ["Other", "Third"]);
+        deploy(&fixture, "Third", json!({"Reporter": using("reporter", variables)}));
+        let refusal = plan(&fixture, &run).await.run_error.unwrap();
+        assert!(refusal.message.contains("together with Other, in one sweep or one `ebb destroy`, after Third"), "{refusal}");
+        let used_by = refusal.used_by.unwrap();
+        assert_eq!(Vec::from_iter(used_by.together.iter().map(|user| user.stack.as_str())), ["Other"]);
+        let stacks = Vec::from_iter(used_by.stacks.iter().map(|user| (user.stack.as_str(), user.by_name)));
+        assert!(stacks.len() == 2 && stacks.contains(&("Third", by_name)), "{stacks:?}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_plan_that_a_teardown_shows_does_not_lose_what_another_stack_records() {
+    let fixture = Fixture::new();
+    let reader = row("AWS::Lambda::Function", "reader", json!({}), &["Orders"]);
+    deploy(&fixture, "S", json!({"Orders": plain(TABLE, "orders"), "Reader": reader}));
+    deploy(&fixture, "Other", json!({"Orders": plain(TABLE, "orders")}));
+    let shown = RefCell::new(Vec::new());
+    let look = async || {
+        let key = fixture.everything().into_iter().map(|(key, _)| key).find(|key| key.starts_with("ebb/runs/")).unwrap();
+        let record = migrate::run_record(&fixture.bucket.memory.get(&key).await.unwrap().unwrap().body).unwrap();
+        let graph = state_file::graph(&fixture.bucket.memory, &record).await;
+        for graph in [graph.as_ref(), None] {
+            let Some(plan) = RunProgress::plan_of_teardown(&record, graph) else { continue };
+            shown.borrow_mut().push(Vec::from_iter(plan.resources.iter().map(|one| one.status)));
+        }
+    };
+    tear_down_while(&fixture, run_of("S"), &[], look).await;
+    let shown = shown.into_inner();
+    assert!(!shown.is_empty() && shown.iter().all(|plan| *plan == [Status::Retained, Status::Waiting]), "{shown:?}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -222,7 +258,7 @@ async fn a_table_that_two_stacks_retain_does_not_count_as_two() {
         let mut tally = Tally::left_by(&tear_down(&fixture, run_of("S"), &[]).await);
         assert_eq!(tally.in_aws(), "1 table");
         tally.include(&Tally::left_by(&tear_down(&fixture, run_of("Other"), &[]).await));
-        assert_eq!(tally.in_aws(), expected);
+        assert_eq!((tally.in_aws().as_str(), &json!(tally)["table"]), (expected, &json!(2)));
     }
 }
 

@@ -92,7 +92,7 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.preflight;
     let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
     let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
-    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage, is_part: false });
+    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage, part_of: None });
     // The result of its preflight check is not applied yet. The next check of the neighbours decides.
     if resource.preflight {
         return;
@@ -141,10 +141,11 @@ fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
 fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
-    let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
+    let whole_id = text::display(state.id(whole));
+    let reason = format!("a part of {whole_id}, which {with} records, too");
     for part in staying(state, whole, HowItStays::HandedOver) {
         let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
-        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), is_part: true });
+        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), part_of: Some(whole_id.clone()) });
         // During the preflight check of the whole, nothing is decided yet.
         if state.status(whole) != Some(Status::InFlight) {
             leave(state, part, reason.clone());

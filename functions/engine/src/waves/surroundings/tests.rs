@@ -49,7 +49,7 @@ fn resource(resource_type: &str, id: &str, properties: &Value) -> Value {
 }
 
 fn share(row: &mut ResourceRecord) {
-    row.shared = Some(Shared { with: "Other/Thing".into(), stage: Default::default(), is_part: false });
+    row.shared = Some(Shared { with: "Other/Thing".into(), stage: Default::default(), part_of: None });
 }
 
 fn network() -> Stack {

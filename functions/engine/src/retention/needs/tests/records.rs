@@ -16,7 +16,7 @@ use crate::{ResourceRecord, RunRecord, Status};
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
 fn shared() -> Option<Shared> {
-    Some(Shared { with: "Orders of Other".into(), stage: SharedStage::Recorded, is_part: false })
+    Some(Shared { with: "Orders of Other".into(), stage: SharedStage::Recorded, part_of: None })
 }
 
 #[test]
