@@ -139,7 +139,7 @@ mod tests {
             ("the first plan, which writes the indexes", 69, 99),
             ("tidy, none due", 70, 130),
             ("leftovers, none due", 164, 301),
-            ("leftovers STACK", 32, 32),
+            ("leftovers STACK", 37, 37),
             ("tidy, all due", 182, 302),
             ("leftovers, all due", 137, 228),
             ("leftovers, all due, with a limit", 137, 298),
