@@ -112,6 +112,9 @@ fn print_rows(plans: &[StackPlan], screen: &Screen) {
         rows.push(vec![plan.label.clone(), format!("{deleted:>6}"), format!("{retained:>6}"), constructs::within(room, plan)]);
     }
     table::aligned("", &rows, screen);
+    if plans.iter().any(|plan| plan.has_repeats) {
+        screen.text("", "A resource that several of them record counts only for the first.");
+    }
 }
 
 /// Each warning once, with the stacks that have it.

@@ -22,6 +22,8 @@ pub(crate) struct StackPlan {
     pub(crate) is_of_leftovers: bool,
     /// Empty if the command could not read the record of the dry run.
     pub(crate) resources: Vec<ResourceProgress>,
+    /// Whether an overview counts one of its resources for an earlier stack, which records that, too.
+    pub(crate) has_repeats: bool,
     /// The limit of the deletes, for a plan without `resources`.
     pub(crate) most_deletes: usize,
     pub(crate) effects: Vec<EffectGroup>,
@@ -134,6 +136,7 @@ pub(super) fn together(plans: &[StackPlan]) -> Vec<StackPlan> {
         }
         let mut part = plan.clone();
         part.label = text::display(&format!("{}{}", plan.stack, places.suffix(&plan.region, &plan.account)));
+        part.has_repeats = !repeated.is_empty();
         part.resources.retain(|one| !repeated.contains(one.id.as_str()));
         for group in &mut part.effects {
             let is_retained = group.kind == EffectKind::Retained;

@@ -50,6 +50,8 @@ fn what_two_stacks_retain_stays_once() {
     let orders = ["Orders".to_owned()];
     let shown = printed(&[with_tables("A", &orders, Status::Retained), with_tables("B", &orders, Status::Retained)]);
     assert!(shown.matches("DynamoDB::Table").count() == 1 && shown.contains("0 to delete, 1 to retain"), "{shown}");
+    let explained = "counts only for the first";
+    assert!(shown.contains(explained) && !printed(&[with_tables("A", &orders, Status::Retained)]).contains(explained), "{shown}");
 }
 
 #[test]
