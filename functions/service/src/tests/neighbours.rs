@@ -104,7 +104,10 @@ async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
     assert_eq!(row_of(&record, "First/Bucket"), (Status::Retained, "Adopted of Second in us-east-1 records it, too"));
     assert_eq!(
         row_of(&record, "First/Policy"),
-        (Status::Retained, "a part of First/Bucket, which Adopted of Second in us-east-1 records, too")
+        (
+            Status::Retained,
+            "a part of First/Bucket, which Adopted of Second in us-east-1 records, too, so it stays until that is deleted"
+        )
     );
     assert_eq!(
         row_of(&record, "First/Emptier"),

@@ -142,7 +142,7 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
     let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let whole_id = text::display(state.id(whole));
-    let reason = format!("a part of {whole_id}, which {with} records, too");
+    let reason = format!("a part of {whole_id}, which {with} records, too, so it stays until that is deleted");
     for part in staying(state, whole, HowItStays::HandedOver) {
         let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
         row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), part_of: Some(whole_id.clone()) });
