@@ -32,6 +32,8 @@ pub struct Tie {
     /// Empty if it is not known.
     pub region: String,
     pub kind: TieKind,
+    /// Only names that a person chose show that it needs something, and these may mean something else.
+    pub by_name: bool,
     /// For people, such as `Api in us-east-1 uses Orders in Handler`; display-safe.
     pub words: String,
 }
@@ -44,11 +46,11 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
     for other in seen.iter().filter(|other| !other.is_inside) {
         let imports = judge.imports(other).map(|import| (TieKind::Imports, format!("imports {}", import.name)));
         let names = other.overlap.needs.iter().filter_map(|(id, found)| {
-            let (kind, verb) = match found.how {
-                How::Notifications => return None,
-                How::Watches => (TieKind::Watches, "watches or admits"),
-                How::Policy => (TieKind::Grants, "grants access to"),
-                How::Property | How::DataKey | How::Contents | How::StateKey => (TieKind::Needs, "uses"),
+            let kind = kind_of(found.how)?;
+            let verb = match kind {
+                TieKind::Watches => "watches or admits",
+                TieKind::Grants => "grants access to",
+                TieKind::Needs | TieKind::Imports => "uses",
             };
             let by = if found.by.is_empty() { String::new() } else { format!(" in {}", found.by) };
             Some((kind, format!("{verb} {}{by}", short_id(&run.stack, id))))
@@ -63,13 +65,26 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
         else {
             continue;
         };
-        if strongest.get(&(other.prefix.as_str(), other.tree())).is_none_or(|known| known.kind < kind) {
+        let mut needs = other.overlap.needs.iter().filter(|(_, found)| kind_of(found.how) == Some(TieKind::Needs));
+        let by_name = kind == TieKind::Needs && needs.all(|(_, found)| found.word.is_some());
+        let is_stronger = |known: &Tie| (known.kind, !known.by_name) < (kind, !by_name);
+        if strongest.get(&(other.prefix.as_str(), other.tree())).is_none_or(is_stronger) {
             let (stack, region) = (root_of(&other.stack).to_owned(), other.region.clone().unwrap_or_default());
             let words = text::display(&format!("{} {what}", judge.name(other)));
-            strongest.insert((&other.prefix, other.tree()), Tie { prefix: other.prefix.clone(), stack, region, kind, words });
+            let tie = Tie { prefix: other.prefix.clone(), stack, region, kind, by_name, words };
+            strongest.insert((&other.prefix, other.tree()), tie);
         }
     }
     strongest.into_values().collect()
+}
+
+fn kind_of(how: How) -> Option<TieKind> {
+    match how {
+        How::Notifications => None,
+        How::Watches => Some(TieKind::Watches),
+        How::Policy => Some(TieKind::Grants),
+        How::Property | How::DataKey | How::Contents | How::StateKey => Some(TieKind::Needs),
+    }
 }
 
 /// For each resource that other stacks under the run's prefix record, too: those stacks. What a teardown does with it depends on

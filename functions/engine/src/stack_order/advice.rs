@@ -62,6 +62,37 @@ pub fn in_order(run: &Run, asked: &[Asked]) -> Vec<User> {
     ordered
 }
 
+/// A use that only an equal name shows, without which the advice would not name the `user`.
+pub struct Doubt<'a> {
+    pub user: &'a str,
+    pub used: &'a str,
+}
+
+/// Returns the `refusal` with the uses that a person has to check before following its advice.
+pub fn with_doubts(mut refusal: RunError, doubts: &[Doubt<'_>]) -> RunError {
+    let Some(used_by) = refusal.used_by.as_mut().filter(|_| !doubts.is_empty()) else { return refusal };
+    let uses = Vec::from_iter(doubts.iter().map(|Doubt { user, used }| format!("{user} uses {used}")));
+    let note = format!(
+        "Only an equal name shows that {}. Check first what that name means: the plan of the used stack has it",
+        text::first(&uses, NAMED, ", ")
+    );
+    refusal.message = text::display(&format!("{}. {note}", refusal.message));
+    used_by.note(&note);
+    refusal
+}
+
+/// Returns the uses by name among the stacks that surely use the refused one. Its refusal has only the uses of that stack itself.
+pub fn doubts_among<'a>(run: &Run, asked: &'a [Asked]) -> Vec<Doubt<'a>> {
+    let mut doubts = Vec::new();
+    for used in asked.iter().filter(|one| !one.user.by_name) {
+        for user in used.users(run) {
+            let stranger = asked.iter().find(|one| one.user.by_name && user.by_name && one.user.is_same(&user));
+            doubts.extend(stranger.map(|one| Doubt { user: &one.user.stack, used: &used.user.stack }));
+        }
+    }
+    doubts
+}
+
 /// The `refusal` of `run` with all stacks that have to be torn down first, or with the reason why one of them cannot be.
 pub fn with_answers(mut refusal: RunError, run: &Run, asked: &[Asked]) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };

@@ -60,7 +60,7 @@ fn selection(stacks: &[NamedStack]) -> Selection {
         } else {
             let NeededBy { stack, region, .. } = other.clone();
             let kind = if other.only_access { TieKind::Grants } else { TieKind::Needs };
-            let tie = Tie { prefix: String::new(), stack, region, kind, words: String::new() };
+            let tie = Tie { prefix: String::new(), stack, region, kind, by_name: false, words: String::new() };
             claims.push(Claim { on, by: Some(by), tie, prospect: Prospect::Chosen });
         }
     }

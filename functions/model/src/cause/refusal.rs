@@ -213,6 +213,11 @@ impl UsedBy {
         self.stacks.iter().filter(|user| !is_member(user)).cloned().collect()
     }
 
+    /// Says whether only an equal name ties one of the stacks to the refused one.
+    pub fn is_unsure(&self) -> bool {
+        self.stacks.iter().chain(&self.together).any(|user| user.by_name)
+    }
+
     /// Shortens `used`, `uses` and at last `stacks` to fit into the Cause of an execution, and counts what it removes in `more`.
     pub fn fit(&mut self) {
         // Screens show this list, so the others must not take its room.

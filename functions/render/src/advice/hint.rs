@@ -33,8 +33,10 @@ pub(super) enum Purpose {
     DestroyAllInAnyOrder,
     DestroyAllWhenFree,
     DestroyAllWithFlags,
+    DestroyAllWithFlagsAfterCheck,
     DestroyAsItIs,
     DestroyRestOfCycle,
+    DestroyRestOfCycleAfterCheck,
     DestroyUsers,
     DestroyUsersByName,
     FollowHolder,
@@ -150,8 +152,12 @@ impl Purpose {
             Purpose::DestroyAllInAnyOrder => "To tear all of them down, also if they use each other",
             Purpose::DestroyAllWhenFree => "To tear them down together when the lock is free",
             Purpose::DestroyAllWithFlags => "To tear all of them down, each with these flags",
+            Purpose::DestroyAllWithFlagsAfterCheck => {
+                "To tear all of them down, each with these flags, once you have checked the use by name"
+            }
             Purpose::DestroyAsItIs => "To tear it down as it is now",
             Purpose::DestroyRestOfCycle => "To tear down the others after it",
+            Purpose::DestroyRestOfCycleAfterCheck => "To tear down the others after it, once you have checked the use by name",
             Purpose::DestroyUsers => "To tear down first what uses it",
             Purpose::DestroyUsersByName => "To tear down first what has the name, if that means it",
             Purpose::FollowHolder => "To follow the teardown that holds it",

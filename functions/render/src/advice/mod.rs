@@ -161,8 +161,7 @@ fn likeliest_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput], ch
     let own = [ways.for_next_inputs(with_purposes(inputs)), ways.for_cause(), choices].concat();
     let Some(used_by) = output.used_by.as_deref() else { return own };
     // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
-    let is_unsure = used_by.first().iter().any(|user| user.by_name);
-    if is_unsure { [own, ways.for_users(used_by)].concat() } else { [ways.for_users(used_by), own].concat() }
+    if used_by.is_unsure() { [own, ways.for_users(used_by)].concat() } else { [ways.for_users(used_by), own].concat() }
 }
 
 /// Returns the hints with the usual command first, and those that leave something in AWS for good last.
@@ -171,8 +170,7 @@ fn most_harmless_first(ways: &Ways<'_>, output: &RunOutput, inputs: &[NextInput]
     if let Some(used_by) = output.used_by.as_deref() {
         hints = ways.for_all_at_once(used_by).map_or_else(|| ways.for_users(used_by), |all| vec![all]);
         // These stacks may all be strangers. Then no way is the usual one, and the first must not harm them.
-        let first = used_by.first();
-        if !first.is_empty() && first.iter().all(|user| user.by_name) {
+        if used_by.is_unsure() && used_by.first().iter().all(|user| user.by_name) {
             return [ways.for_choices(&output.choices), hints].concat();
         }
     }

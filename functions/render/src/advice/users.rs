@@ -27,11 +27,8 @@ impl Ways<'_> {
         if is_cycle || is_held || used_by.more.contains_key("stacks") || self.has_own_options() {
             return None;
         }
-        let is_unsure = used_by.stacks.iter().any(|user| user.by_name);
-        self.destroy_plainly(
-            if is_unsure { Purpose::DestroyAllAfterCheck } else { Purpose::DestroyAll },
-            &self.and_own(&used_by.stacks),
-        )
+        let purpose = if used_by.is_unsure() { Purpose::DestroyAllAfterCheck } else { Purpose::DestroyAll };
+        self.destroy_plainly(purpose, &self.and_own(&used_by.stacks))
     }
 
     /// Returns an `ebb plan` for each stack that uses this one and cannot be torn down. While one of them stays, the teardown of
@@ -62,7 +59,8 @@ impl Ways<'_> {
         } else if self.has_own_options() {
             hints.push(self.destroy(Purpose::DestroyAfterUsers, &self.request));
         } else if !used_by.more.contains_key("stacks") {
-            hints.extend(self.destroy_plainly(Purpose::DestroyAllInAnyOrder, &self.and_own(&used_by.stacks)));
+            let purpose = if used_by.is_unsure() { Purpose::DestroyAllAfterCheck } else { Purpose::DestroyAllInAnyOrder };
+            hints.extend(self.destroy_plainly(purpose, &self.and_own(&used_by.stacks)));
         }
         hints
     }
@@ -71,14 +69,21 @@ impl Ways<'_> {
     /// cycle can be deleted first, so the flags that one of them needs apply to all.
     fn for_cycle(&self, others: &[User]) -> Vec<Hint> {
         let request = &self.request;
+        let is_unsure = others.iter().any(|user| user.by_name);
         if request.retain_resources.is_empty() && request.confirm_resources.is_empty() {
-            let purpose = if self.has_own_options() { Purpose::DestroyAllWithFlags } else { Purpose::DestroyAllInAnyOrder };
+            let purpose = match (self.has_own_options(), is_unsure) {
+                (true, true) => Purpose::DestroyAllWithFlagsAfterCheck,
+                (true, false) => Purpose::DestroyAllWithFlags,
+                (false, true) => Purpose::DestroyAllAfterCheck,
+                (false, false) => Purpose::DestroyAllInAnyOrder,
+            };
             return Vec::from_iter(self.destroy_all(purpose, &self.and_own(others), &self.own_options()));
         }
         // A command for several stacks cannot name the resources of one.
         let goes_with = Vec::from_iter(others.iter().map(|user| format!("{}/{}", user.region, user.stack)));
         let mut hints = vec![self.destroy(Purpose::BeginCycle, &Request { goes_with, ..request.clone() })];
-        hints.extend(self.destroy_plainly(Purpose::DestroyRestOfCycle, others));
+        let purpose = if is_unsure { Purpose::DestroyRestOfCycleAfterCheck } else { Purpose::DestroyRestOfCycle };
+        hints.extend(self.destroy_plainly(purpose, others));
         hints
     }
 

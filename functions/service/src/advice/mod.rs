@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use ebb_engine::Guardrails;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::record::Remains;
-use ebb_engine::stack_order::advice::{Asked, in_order, with_answers};
+use ebb_engine::stack_order::advice::{Asked, doubts_among, in_order, with_answers, with_doubts};
 use ebb_model::cause::refusal::{Choice, UsedBy, User};
 use ebb_model::{Result, Run, RunError, RunResult, text};
 use ebb_store::{at_once, regions_of};
@@ -54,7 +54,7 @@ pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError 
     let is_cycle = |used_by: &UsedBy| used_by.is_stuck || !used_by.together.is_empty();
     if let Some(used_by) = refusal.used_by.as_deref().filter(|used_by| !is_cycle(used_by)) {
         let asked = ask_users(at, used_by.stacks.clone()).await;
-        refusal = with_answers(refusal, at.run, &asked);
+        refusal = with_answers(with_doubts(refusal, &doubts_among(at.run, &asked)), at.run, &asked);
     } else if let Some(used_by) = refusal.used_by.as_deref().filter(|_| is_used_from_outside) {
         // The users of every member have to go first, also if `goesWith` has spared this run the member's refusal.
         let alone = Run { goes_with: Vec::new(), ..at.run.clone() };

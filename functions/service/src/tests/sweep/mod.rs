@@ -14,6 +14,7 @@ mod pull_requests;
 mod pushes;
 mod reads;
 mod shared_folders;
+mod strangers;
 mod turns;
 mod waiting;
 

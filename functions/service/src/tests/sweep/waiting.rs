@@ -23,15 +23,15 @@ const OLD: u64 = T - 100 * 3_600_000;
 const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
 const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:news";
 
-fn row(resource_type: &str, id: &str, properties: Value) -> Value {
+pub(super) fn row(resource_type: &str, id: &str, properties: Value) -> Value {
     json!({"resourceType": resource_type, "physicalId": id, "properties": properties, "dependencies": []})
 }
 
-fn state(resources: Value) -> Value {
+pub(super) fn state(resources: Value) -> Value {
     json!({"version": 11, "region": "us-east-1", "resources": resources, "lastModified": OLD})
 }
 
-fn with(mut state: Value, field: &str, value: Value) -> Value {
+pub(super) fn with(mut state: Value, field: &str, value: Value) -> Value {
     state[field] = value;
     state
 }
@@ -42,7 +42,7 @@ fn data() -> Value {
     with(with(data, "outputs", json!({"Url": "x"})), "exportNames", json!(["Url"]))
 }
 
-fn topic(stack: &str) -> String {
+pub(super) fn topic(stack: &str) -> String {
     format!("arn:aws:sns:us-east-1:123456789012:{stack}")
 }
 
@@ -89,7 +89,7 @@ fn api(tied: Tied) -> Value {
     }
 }
 
-fn bucket(vars: &[(&'static str, &'static str)], states: &[(&str, Value)]) -> Fixture {
+pub(super) fn bucket(vars: &[(&'static str, &'static str)], states: &[(&str, Value)]) -> Fixture {
     let fixture = Fixture::with(vars);
     for (stack, state) in states {
         fixture.put(&key(stack), &state.to_string());
