@@ -53,7 +53,7 @@ def put(app, objects, ids=None, **days_ago):
         return f'"{found[1]}":{now - days_ago.get(found[1], 0) * DAY}'
 
     for key, text in objects.items():
-        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|wantedAt|since|until)":\d+', moved, text)
+        todays = re.sub(r'"(createdBefore|deployedAt|leftAt|unusedSince|wantedAt|since|until|after|before|lastDeployedAt)":\d+', moved, text)
         for old, new in (ids or {}).items():
             key, todays = key.replace(old, new), todays.replace(old, new)
         app.put(key, todays.encode())

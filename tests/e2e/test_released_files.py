@@ -16,6 +16,7 @@ DIGESTS = {
     "9f4a7f7": "b019f67f2b4e9553db1c6b270e831480",
     "c2ee4aa": "4cff0c0beba4f331ba274b9f98e4534b",
     "9b44c52": "4e06aff4cacc25d44fa62fb11afdaacd",
+    "bf7169e": "c844f7684bd8db743ef68945d7c28813",
 }
 
 

@@ -1,6 +1,7 @@
 """The keep, marks, lists and the selection that 0.8.0 has stored bind today's functions.
 
 AWS's APIs judge the result. S3's date of a mark dates the choice, so each test makes its resources first.
+Later releases were recorded with the same sender and the same indexed lists, so those two tests take their objects, too.
 """
 
 from __future__ import annotations
@@ -17,7 +18,20 @@ from other_account import OTHER, STATE, TARGET
 from outcomes import DELETED
 from stored_choices import SETTINGS
 from stored_objections import RELEASE, back, id_of_now, push_unchanged, undone, write_old_preview, write_sent
-from stored_objects import ALL, DAY, RELEASED, UNIQUE, left_by, load, put, put_leftovers, stored, survivors_of_a_delete, survivors_of_another_life
+from stored_objects import (
+    ALL,
+    DAY,
+    RELEASED,
+    UNIQUE,
+    left_by,
+    load,
+    put,
+    put_leftovers,
+    releases_with,
+    stored,
+    survivors_of_a_delete,
+    survivors_of_another_life,
+)
 from stored_orphans import ORDERS
 from stored_stacks import LONG_AGO
 
@@ -29,8 +43,9 @@ def app():
         yield App.deployed(emulator, HistoryDays="0", **SETTINGS)
 
 
-def test_a_senders_keep_lasts_until_its_release_and_its_saved_table_until_a_confirmation(app, ebb):
-    stack, bucket = write_sent(app), RELEASED / RELEASE / "senders-bucket"
+@pytest.mark.parametrize("release", releases_with("senders-bucket"))
+def test_a_senders_keep_lasts_until_its_release_and_its_saved_table_until_a_confirmation(app, ebb, release):
+    stack, bucket = write_sent(app), RELEASED / release / "senders-bucket"
     for path in bucket.rglob("*.json"):
         text = re.sub(r'"until":\d+', f'"until":{int(time.time() * 1000) + DAY}', path.read_text())
         stack.client("s3").put_object(Bucket=STATE, Key=path.relative_to(bucket).as_posix(), Body=text.encode())
@@ -86,12 +101,13 @@ def test_the_selection_spares_a_stack_that_was_pushed_after_the_sweep_chose_it(a
     assert (outcome(teardown_of_the_sweep(1)), web.survivors()) == (DELETED, [])
 
 
-def test_a_copy_in_the_index_counts_only_while_its_list_is_unchanged(app, ebb):
-    lists = stored("ebb/leftovers/cdkd/*/*", release=RELEASE)
+@pytest.mark.parametrize("release", releases_with("bucket/ebb/index/cdkd/leftovers.json"))
+def test_a_copy_in_the_index_counts_only_while_its_list_is_unchanged(app, ebb, release):
+    lists = stored("ebb/leftovers/cdkd/*/*", release=release)
     changed = f"ebb/leftovers/cdkd/OldIndexed1/{REGION}.json"
     lists[changed] = lists[changed].replace('"cause":"deletionPolicy"', '"cause":"retainResources"')
     # The other lists keep their bytes, and so the ETags that the index has.
-    for key, text in (lists | stored("ebb/index/cdkd/leftovers.json", release=RELEASE)).items():
+    for key, text in (lists | stored("ebb/index/cdkd/leftovers.json", release=release)).items():
         app.put(key, text.encode())
     causes = {entry["id"]: entry["cause"] for text in lists.values() for entry in json.loads(text)["entries"]}
     shown = {one["id"]: one.get("cause") for one in ebb("leftovers", "--json").json["leftovers"]}

@@ -12,9 +12,10 @@ from outcomes import DELETED
 from stored_objects import RELEASED, load, releases_with
 from stored_stacks import forget_stacks
 
-# The metadata by key, for each folder whose `bucket/` has a trimmed state. An unfinished run has trimmed its state, too.
+# The metadata by key, for each folder whose `bucket/` has a trimmed state. Most unfinished runs have trimmed their state, too.
 METADATA = {release: load(release, "metadata.json") for release in releases_with("metadata.json")} | {
-    f"{release}/unfinished": load(release, "unfinished/machine.json")["metadata"] for release in releases_with("unfinished")}
+    f"{release}/unfinished": metadata for release in releases_with("unfinished")
+    if (metadata := load(release, "unfinished/machine.json")["metadata"])}
 
 
 def put_state(app, folder, *, has_metadata=True):

@@ -17,7 +17,8 @@ from stored_stacks import LONG_AGO, PARAMETERS, forget_stacks, plain
 
 SCHEDULES = {f"{release}-{name}": one for release in releases_with("schedules.json") for name, one in load(release, "schedules.json").items()}
 # For each schedule, the name of a stack that it chooses, and the hours of its notice.
-OF_STACKS = {"1f67e34-nightly": ("OldChosen-nightly", 0), "1f67e34-announced": ("OldChosen-announced", 24)}
+OF_STACKS = {
+    "1f67e34-nightly": ("OldChosen-nightly", 0), "1f67e34-announced": ("OldChosen-announced", 24), "bf7169e-old-night": ("OldNight-pr-login", 24)}
 # For each schedule, the name of a stack whose leftovers it chooses once they are 14 days old.
 OF_LEFTOVERS = {"2b5cde8-tidy": "OldTidy-1", "5835f0a-tidy": "OldNoted"}
 

@@ -27,7 +27,7 @@ use serde_json::{Value, from_value, json};
 const LIST: &str = "ebb/leftovers/cdkd/OldUnfinished/us-east-1.json";
 
 /// Each has retained the table `Archive`, and saved its row.
-const WITH_SAVED_ROWS: [&str; 5] = ["dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa"];
+const WITH_SAVED_ROWS: [&str; 6] = ["dc5b215", "5835f0a", "f4f3730", "9f4a7f7", "c2ee4aa", "bf7169e"];
 
 #[tokio::test(start_paused = true)]
 async fn the_next_teardown_ends_the_run_of_d5b45fc_with_the_result_that_only_the_bucket_has() {
@@ -95,7 +95,10 @@ async fn the_keeper_settles_the_run_and_the_state_still_has_the_table() {
         let before = app.state().unwrap();
         app.settle().await;
 
-        assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Slow"].map(str::to_owned).into(), "{release}");
+        // Only `First` has a result. A delete that has begun without one leaves its resource in the state.
+        let mut left = BTreeSet::from(["Archive", "Carts", "Slow"].map(str::to_owned));
+        left.extend(before["resources"].get("Beside").map(|_| "Beside".to_owned()));
+        assert_eq!(app.recorded_resources(), left, "{release}");
         assert_eq!(app.state().unwrap()["resources"]["Archive"], before["resources"]["Archive"]);
         assert_eq!(app.lock(), None);
         let record = app.record();

@@ -36,7 +36,7 @@ fn todays_path(path: &[String]) -> Option<Vec<String>> {
 #[test]
 fn every_stored_object_of_every_release_opens_whole() {
     let mut opened = 0;
-    for (file, body) in released("bucket/ebb").into_iter().chain(released("unfinished/bucket/ebb")) {
+    for (file, body) in ["bucket/ebb", "unfinished/bucket/ebb", "senders-bucket/ebb"].into_iter().flat_map(released) {
         let today = match file.rsplit('/').next().unwrap() {
             "failures.json" | "failures-of-leftovers.json" => json!(Failures::parse(&body).unwrap()),
             "plan.json" => json!(SweepPlan::parse(&file, Some(&body)).unwrap()),
@@ -73,6 +73,7 @@ fn every_stored_object_of_every_release_opens_whole() {
 #[test]
 fn every_mark_of_every_release_opens_with_its_holders() {
     let mut marks = released("bucket/ebb/retained");
+    marks.extend(released("senders-bucket/ebb/retained"));
     for texts in released("text-objects.json").values() {
         let texts: BTreeMap<String, String> = serde_json::from_slice(texts).unwrap();
         marks.extend(texts.into_iter().map(|(key, text)| (key, text.into_bytes())));

@@ -13,6 +13,7 @@ mod problems;
 mod pull_requests;
 mod pushes;
 mod reads;
+mod released;
 mod shared_folders;
 mod strangers;
 mod turns;
