@@ -95,8 +95,9 @@ async fn half_deleted(state: String) -> Fixture {
 
 #[tokio::test(start_paused = true)]
 async fn the_stored_metadata_gives_the_half_deleted_stack_its_age_and_its_tags() {
-    // The table that is left has the tags, too.
+    // The table that is left has the tags itself, and needs them because it has data. A parameter without tags needs none.
     let untagged = edit(recorded!("bucket/cdkd/OldHalf/us-east-1/state.json"), |state| {
+        state["resources"]["Stuck"]["resourceType"] = "AWS::SSM::Parameter".into();
         state["resources"]["Stuck"]["properties"]["Tags"] = json!([]);
     });
     for (env, started) in [("preview", &["OldHalf"][..]), ("prod", &[])] {
