@@ -1121,7 +1121,7 @@ Outputs:
   # Not `Version`: the CDK construct adds these outputs to a stack that may have one of that name.
   EbbVersion:
     Description: The version of Ebb that is installed
-    Value: 0.10.0
+    Value: 0.11.0
   EbbProtocol:
     Description: The protocol number. The command ebb and the installer work only with an installation that has the same number as they have
     Value: *protocol

@@ -10328,7 +10328,7 @@ Resources:
 Outputs:
   EbbVersion:
     Description: The version of Ebb that is installed
-    Value: 0.10.0
+    Value: 0.11.0
   EbbProtocol:
     Description: The protocol number. The command ebb and the installer work only with an installation that has the same number as they have
     Value: '1'
