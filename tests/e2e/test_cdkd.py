@@ -20,7 +20,7 @@ from cloudwatch import Dashboard
 
 # With only a stack's name, this command of cdkd drops the stack's records in every region.
 DROPS_A_STACK = re.compile(r"state\W+orphan")
-NEWER = {"version": 19, "minReaderVersion": 17}
+NEWER = {"version": 20, "minReaderVersion": 17}
 DUE = {"teardown-after": "2020-01-01"}
 
 
@@ -136,7 +136,7 @@ def test_a_newer_state_is_read_and_never_changed(fast_app, name):
     found = sweep(fast_app, [due.name, later.name])
     assert error(found) == ("FAILED", "Partial") and fleet.left(found) == {due.name: "UnsupportedVersion", later.name: "NotDue"}
     shown = contents(fast_app, due)
-    assert "SQS::Queue" in shown and "schema version 19" in shown
+    assert "SQS::Queue" in shown and "schema version 20" in shown
     assert fast_app.versions("cdkd/Newer") == before and fleet.deleted([due, later, protected]) == [] and due.survivors() == list(due.rows)
 
 
@@ -162,7 +162,7 @@ def test_a_newer_nested_stack_keeps_its_parent_whole(fast_app, name):
     found = fast_app.tear_down(parent.name)
     assert error(found) == ("FAILED", "UnsupportedVersion") and child.name in message(found)
     assert seed.exists(fast_app.emulator, parent.rows["Jobs"])
-    child.write(**links, version=18, minReaderVersion=17)
+    child.write(**links, version=19, minReaderVersion=17)
     assert outcome(fast_app.tear_down(parent.name)) == DELETED and not seed.exists(fast_app.emulator, parent.rows["Jobs"])
 
 
@@ -172,13 +172,13 @@ def test_plan_and_report_name_unknown_fields_without_their_values(fast_app, name
     stack.write(pendingHooks=["hunter2"])
     for found in (fast_app.run({"stack": stack.name, "dryRun": True}), fast_app.tear_down(stack.name)):
         report, page = reports(fast_app, found)
-        for text in (json.dumps(found["output"]["warnings"]), json.dumps(report["warnings"]), page):
-            assert "`pendingHooks`, `resources.*.keepUntil`" in text
+        assert found["output"]["unknownFields"] == report["unknownFields"] == ["pendingHooks", "resources.*.keepUntil"]
+        assert "resources.*.keepUntil" in page and "warnings" not in found["output"]
         assert "hunter2" not in json.dumps([found["output"], report, page])
     assert stack.survivors() == []
 
 
-@pytest.mark.parametrize("version", [8, 11, 13, 16, 18])
+@pytest.mark.parametrize("version", [8, 11, 13, 16, 19])
 def test_a_state_keeps_its_form_until_it_is_deleted(fast_app, name, version):
     stack = seed.StackBuilder(fast_app.emulator, name("Form"))
     seed.queue(stack, "Jobs")

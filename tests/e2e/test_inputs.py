@@ -102,7 +102,7 @@ STATES: dict[str, tuple[Callable[[dict[str, Any]], bytes], str, tuple[str, ...]]
     "empty": (lambda _: b"", "MalformedState", ()),
     "an array": (lambda _: b"[]", "MalformedState", ()),
     "a byte order mark": (lambda d: b"\xef\xbb\xbf" + json.dumps(d).encode(), "MalformedState", ()),
-    "a newer version": (put("version", 19), "UnsupportedVersion", ("Unsupported state schema version", "19")),
+    "a newer version": (put("version", 20), "UnsupportedVersion", ("Unsupported state schema version", "20")),
     "version 0": (put("version", 0), "UnsupportedVersion", ("Unsupported state schema version",)),
     "version null": (put("version", None), "UnsupportedVersion", ("Unsupported state schema version",)),
     "version as text": (put("version", "11"), "UnsupportedVersion", ("Unsupported state schema version",)),

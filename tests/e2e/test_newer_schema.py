@@ -13,8 +13,8 @@ from emulator.command import Command
 from in_bucket import reports
 from shell import on, succeeded
 
-WAYS_OUT = ("Update Ebb", "AcceptSchemaUpTo=19", "pin cdkd")
-NOT_KNOWN = ("does not know cdkd's schema 19", "`pendingHooks`", "`resources.*.keepWarm`")
+WAYS_OUT = ("Update Ebb", "AcceptSchemaUpTo=20", "pin cdkd")
+NOT_KNOWN = ("does not know cdkd's schema 20", "`pendingHooks`", "`resources.*.keepWarm`")
 HOOKS = {"after": ["hunter2", 1.50]}
 
 
@@ -28,13 +28,13 @@ def app():
         yield App.deployed(emulator, ResultTopicArn=emulator.client("sns").create_topic(Name="results")["TopicArn"])
 
 
-def of_schema_19(app, name):
+def of_schema_20(app, name):
     """Three parameters, which are deleted from the last to the first."""
     stack = seed.StackBuilder(app.emulator, name)
     seed.parameter(stack, "First", keepWarm={"token": "hunter2"})
     seed.parameter(stack, "Second", needs=["First"])
     seed.parameter(stack, "Third", needs=["Second"])
-    stack.write(version=19, pendingHooks=HOOKS)
+    stack.write(version=20, pendingHooks=HOOKS)
     return stack
 
 
@@ -42,8 +42,8 @@ def lacking(words, text):
     return [word for word in words if word not in " ".join(text.split())]
 
 
-def test_a_stack_of_schema_19_is_refused_until_the_administrator_accepts_it(app, tmp_path):
-    stack, swept = of_schema_19(app, "Next"), of_schema_19(app, "NextSwept")
+def test_a_stack_of_schema_20_is_refused_until_the_administrator_accepts_it(app, tmp_path):
+    stack, swept = of_schema_20(app, "Next"), of_schema_20(app, "NextSwept")
     night = {"name": "night", "confirm": "night", "select": {"stacks": [swept.name]}}
     refused = app.tear_down(stack.name)
     assert error(refused) == ("FAILED", "UnsupportedVersion") and lacking(WAYS_OUT, message(refused)) == []
@@ -52,7 +52,7 @@ def test_a_stack_of_schema_19_is_refused_until_the_administrator_accepts_it(app,
     assert doctor.code != 0 and lacking(WAYS_OUT, doctor.out) == []
     assert stack.survivors() == swept.survivors() == ["First", "Second", "Third"]
 
-    succeeded(on(app.emulator)("infra/configure", "AcceptSchemaUpTo=19"))
+    succeeded(on(app.emulator)("infra/configure", "AcceptSchemaUpTo=20"))
     plan = app.run({"stack": stack.name, "dryRun": True})
     assert lacking(NOT_KNOWN, plan["output"]["warnings"][0]) == []
 
@@ -66,7 +66,7 @@ def test_a_stack_of_schema_19_is_refused_until_the_administrator_accepts_it(app,
     held.release()
     until(lambda: app.lock(stack.name) is None)
     after = app.state(stack.name)
-    assert (after["version"], after["pendingHooks"], after["resources"]["First"]) == (19, HOOKS, before["resources"]["First"])
+    assert (after["version"], after["pendingHooks"], after["resources"]["First"]) == (20, HOOKS, before["resources"]["First"])
     assert "Third" not in after["resources"]
 
     found = app.tear_down(stack.name)

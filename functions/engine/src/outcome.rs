@@ -79,6 +79,9 @@ pub struct RunOutput {
     /// The first warning of each kind.
     #[serde(default, skip_serializing_if = "WarningKinds::is_empty")]
     pub warning_kinds: WarningKinds,
+    /// The fields of cdkd's state that this version of Ebb does not know, and ignores.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown_fields: Vec<String>,
     /// What a dry run found.
     pub plan: Option<Plan>,
     /// For a dry run: what the teardown would do to data and protections, and what would stay. For a teardown: the final snapshots

@@ -145,6 +145,7 @@ impl Bench {
                 provisioned_by: ProvisionedBy::Sdk,
                 snapshot: false,
                 typed_leaves: None,
+                handler_stack_id: None,
                 observed_secrets: Vec::new(),
                 locations: Vec::new(),
                 remnant: None,

@@ -33,7 +33,7 @@ mod file;
 pub(crate) mod lists;
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
-const INDEX_VERSION: u64 = 5;
+const INDEX_VERSION: u64 = 6;
 /// A hash of the source, from `build.rs`.
 const SOURCE: &str = env!("EBB_SOURCE_HASH");
 

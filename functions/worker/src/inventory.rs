@@ -11,6 +11,7 @@ use ebb_model::request::region_and_stack;
 use ebb_model::{Bucket, Code, DeleteError, ErrorKind, Result, Row, Run, RunError, RunResult, StackKey, StackRef, StateDoc};
 use ebb_store::cdkd::prefixes::Prefixes;
 use ebb_store::cdkd::state_file;
+use ebb_store::leftovers::adoptable;
 use ebb_store::record::earlier_plans;
 use ebb_store::{Content, IndexedState, StateIndex, at_once, lock, record, try_at_once};
 use tokio::sync::OnceCell;
@@ -200,6 +201,10 @@ impl Inventory for StoredInventory<'_> {
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {
         self.find_other(identity).await.map_err(unavailable)
+    }
+
+    async fn retaining_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {
+        adoptable::stack_listing(&*self.bucket, &self.run.prefix, identity).await.map_err(unavailable)
     }
 
     fn is_guarded(&self, resource_type: &str, tags: &[(String, String)]) -> bool {

@@ -102,9 +102,6 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
     match fate {
         Fate::Delete | Fate::Snapshot => {}
         Fate::Retain(why) => return Err(failed(why.code(), &why.message())),
-        Fate::Unknown(policy) => {
-            return Err(failed(Code::UnknownDeletionPolicy, &format!("the DeletionPolicy {policy} is not known")));
-        }
     }
     row.to_resource(key, run.skips_snapshot(&key.stack, row)).map_err(|none| {
         let outcome = if none.is_skipped { TaskOutcome::Skipped } else { TaskOutcome::Failed };

@@ -43,6 +43,7 @@ impl Template {
                     let row = Row {
                         may_be_imported: false,
                         typed_leaves: None,
+                        handler_stack_id: None,
                         observed_secrets: Vec::new(),
                         locations: Vec::new(),
                         observed_keys: Vec::new(),

@@ -62,7 +62,7 @@ pub struct Row {
     pub physical_id: String,
     pub times: Times,
     pub is_custom: bool,
-    /// Its deletion policy is a kind of `Retain`.
+    /// Its deletion policy is a kind of `Retain`, or one that Ebb does not know.
     pub by_policy: bool,
     /// It may stay: a policy or a request retains it, another stack needs it, or it stays with such a resource.
     pub retained: bool,
@@ -70,7 +70,7 @@ pub struct Row {
     pub snapshot: bool,
     /// Its physical id or a property is masked, so Ebb skips it.
     pub masked: bool,
-    /// It always fails, because it has no physical id or an unknown deletion policy.
+    /// It always fails, because it has no physical id.
     pub broken: bool,
     /// For a helper of CDK: its bucket. Nothing is left of the helper without it.
     pub target: Option<String>,
@@ -298,7 +298,7 @@ fn rows(files: &[File]) -> Vec<Row> {
                 }
             }
             let policy = row["deletionPolicy"].as_str();
-            let by_policy = matches!(policy, Some("Retain" | "RetainExceptOnCreate"));
+            let by_policy = !matches!(policy, None | Some("Delete" | "Snapshot"));
             let strings = || row["properties"].as_object().into_iter().flat_map(|p| p.values()).filter_map(Value::as_str);
             rows.push(Row {
                 id: format!("{}/{id}", file.stack),
@@ -315,8 +315,7 @@ fn rows(files: &[File]) -> Vec<Row> {
                 snapshot: policy == Some("Snapshot")
                     && (resource_type != "AWS::RDS::DBInstance" || row["properties"]["DBClusterIdentifier"].is_null()),
                 masked: row["physicalId"] == "***" || strings().any(is_masked),
-                broken: !row["physicalId"].is_string()
-                    || !matches!(policy, None | Some("Delete" | "Retain" | "RetainExceptOnCreate" | "Snapshot")),
+                broken: !row["physicalId"].is_string(),
                 needs: needs.into_iter().collect(),
             });
         }

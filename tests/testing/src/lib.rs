@@ -5,6 +5,7 @@
 
 mod faulty_bucket;
 mod memory_bucket;
+mod real_bucket;
 mod recorded_history;
 pub mod records;
 pub mod reference;
@@ -18,6 +19,7 @@ use {aws_sdk_s3 as _, aws_smithy_http_client as _, lambda_runtime as _, tracing_
 
 pub use faulty_bucket::{Call, FaultRules, FaultyBucket};
 pub use memory_bucket::MemoryBucket;
+pub use real_bucket::RealBucket;
 pub use recorded_history::{
     RecordedHistory, RecordedVersion, events_of_replacement, journal_without_resources, push_at_taken_name,
 };

@@ -44,6 +44,7 @@ pub fn record() -> RunRecord {
         warnings: Vec::new(),
         kinds_of_warnings: Default::default(),
         warning_kinds: Default::default(),
+        unknown_fields: Vec::new(),
         run_error: None,
         ended: None,
         absent: false,

@@ -13,6 +13,7 @@ mod journals;
 mod key_use;
 mod log_groups;
 mod many;
+mod moved_stacks;
 mod needs;
 mod older;
 mod one_rule;
@@ -28,6 +29,7 @@ mod survivors;
 mod tidying;
 mod undo;
 mod unread;
+mod unreadable_policies;
 mod will_it_be_deleted;
 
 use ebb_tests::sim::lives::{Part, Story};

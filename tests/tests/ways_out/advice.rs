@@ -137,7 +137,7 @@ async fn another_guard_does_not_refuse_the_confirmation() {
 #[tokio::test(start_paused = true)]
 async fn one_input_retains_a_resource_and_the_guarded_one_behind_it() {
     let app = App::with(json!({
-        "Odd": row(QUEUE, json!({"deletionPolicy": "Archive", "dependencies": ["Saved"]})),
+        "Odd": row("Custom::Seed", json!({"properties": {"ServiceToken": "***"}, "dependencies": ["Saved"]})),
         "Saved": row(QUEUE, json!({"deletionPolicy": "Snapshot"})), "Jobs": row(QUEUE, json!({})),
     }));
     let plan = app.tear_down(json!({"dryRun": true})).await;

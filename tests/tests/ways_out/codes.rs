@@ -125,7 +125,6 @@ fn case(code: Code) -> Case {
             app.bucket.raw_put(&state_key("S~Child"), "not a state");
             app
         }),
-        Code::UnknownDeletionPolicy => Lasting(|| stack(row(QUEUE, json!({"deletionPolicy": "Archive"})))),
         Code::Unproven => Doubtful(unproven),
         Code::UnprovenOrigin => NeverLeft("only a run for leftovers has it, and no stack ends with such a run"),
         Code::WorkerCrashed => Passing(|| troubled(QUEUE, Trouble::Crashes)),
@@ -285,11 +284,11 @@ async fn the_first_inputs_keep_what_a_guarded_resource_needs() {
 #[tokio::test(start_paused = true)]
 async fn a_stack_with_more_obstacles_than_a_request_can_name_ends_in_several_runs() {
     let mut resources = json!({"Other": row(QUEUE, json!({}))});
-    (0..150).for_each(|n| resources[format!("Odd{n}")] = row(QUEUE, json!({"deletionPolicy": "Archive"})));
+    (0..150).for_each(|n| resources[format!("Odd{n}")] = row("Custom::Seed", json!({"properties": {"ServiceToken": "***"}})));
     let app = App::with(resources);
     let output = app.tear_down(json!({})).await;
     assert!(output.next_inputs[0].effect.ends_with("(as many as one request can name)"));
-    follow(&app, output, Code::UnknownDeletionPolicy, |inputs| inputs.first()).await;
+    follow(&app, output, Code::MaskedAddress, |inputs| inputs.first()).await;
     assert_eq!(app.existing().len(), 150);
 }
 

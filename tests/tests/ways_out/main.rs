@@ -18,3 +18,4 @@ mod refusals;
 mod remnants;
 mod shared;
 mod shown_names;
+mod unsettled;

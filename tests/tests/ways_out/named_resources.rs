@@ -103,7 +103,9 @@ async fn a_resource_stays_retained_after_a_stop_before_the_first_delete() {
 
 #[tokio::test(start_paused = true)]
 async fn a_resource_stays_retained_after_a_run_that_deleted_nothing() {
-    let app = App::with(json!({"Orders": row(TABLE, json!({})), "Odd": row(QUEUE, json!({"deletionPolicy": "Archive"}))}));
+    let app = App::with(
+        json!({"Orders": row(TABLE, json!({})), "Odd": row("Custom::Seed", json!({"properties": {"ServiceToken": "***"}}))}),
+    );
     assert_eq!(app.tear_down(json!({"retainResources": ["Orders"]})).await.result, RunResult::Partial);
     assert_eq!(app.tear_down(json!({"retainResources": ["Odd"]})).await.result, RunResult::Deleted);
     assert_eq!(app.existing(), ["Odd", "Orders"]);

@@ -275,9 +275,10 @@ async fn a_retained_json_that_cannot_be_read_and_the_marker_of_another_prefix_st
 
 #[tokio::test(start_paused = true)]
 async fn the_reason_of_an_old_copy_names_its_own_policy() {
-    for (policy, expected) in
-        [("Retain", "retained by its UpdateReplacePolicy"), ("Archive", "the UpdateReplacePolicy Archive is not known")]
-    {
+    for (policy, expected) in [
+        ("Retain", "retained by its UpdateReplacePolicy"),
+        ("Archive", "retained, because Ebb cannot read its UpdateReplacePolicy, which may be Retain"),
+    ] {
         let app = superseded(QUEUE, json!({"updateReplacePolicy": policy}), json!({}));
         let record = app.record(&app.tear_down(json!({})).await);
         assert_eq!(record.resources.values().find(|row| row.physical_id == "It").unwrap().message.as_deref(), Some(expected));

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::finished::{Finished, teardown_output};
 use crate::objection::ObjectionAnswer;
 
-pub const VERSION: u64 = 9;
+pub const VERSION: u64 = 10;
 /// Senders refuse an answer with a newer `version`, and ignore fields that they do not know. So `version` stays as long as fields
 /// are only added, and `formVersion` tells the forms apart.
 const FIRST_VERSION: u64 = 1;

@@ -62,6 +62,9 @@ pub struct ListedStack {
     /// Whether its cdkd may be too old to record `terminationProtection`, and nothing else protects it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_hide_protection: bool,
+    /// The fields of its states that Ebb does not know.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown_fields: Vec<String>,
     /// What sweeps and schedules do with it.
     pub next: Option<Next>,
     /// A sweep has announced it, but spares it with this stack, which stays on purpose. That needs it, or is of the same preview.

@@ -118,6 +118,7 @@ pub(super) const TYPES: &[Type] = &[
         ],
     )
     .compared()
+    .has_blockers()
     .contains(&["AWS::IAM::AccessKey", "AWS::IAM::Policy", "AWS::IAM::UserPolicy"])
     .duration(3, 8)
     .always()

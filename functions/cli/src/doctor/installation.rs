@@ -135,6 +135,10 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
             format!("only cdkd can delete these stacks:\n{}", text::first(&unfinished, MAX_NAMED, "\n")),
         );
     }
+    let unknown = std::collections::BTreeSet::from_iter(listed.stacks.iter().flat_map(|stack| stack.unknown_fields.clone()));
+    if let Some(note) = ebb_model::cdkd::state::note_of_unknown_fields(&Vec::from_iter(unknown)) {
+        findings.add("states", Good, note);
+    }
     let too_old = Vec::from_iter(listed.stacks.iter().filter(|one| one.may_hide_protection).map(|one| one.stack.clone()));
     if let Some(note) = ebb_engine::sweep::note_of_hidden_protection(&too_old) {
         findings.add("old states", Warning, note);

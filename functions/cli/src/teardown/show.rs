@@ -2,6 +2,7 @@
 
 use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
+use ebb_model::cdkd::state::note_of_unknown_fields;
 use ebb_model::{Request, RunResult, text};
 use ebb_render::advice::{End, Occasion, Situation, advise, waiting_for_lock};
 use ebb_render::command::{Ebb, Verb};
@@ -120,6 +121,11 @@ pub(crate) fn end_in_words(ended: Ended, request: &Request, occasion: Occasion, 
         warnings(&view, screen);
         copies(output, &view, screen);
         problems::print_groups(&view.problems, screen);
+    }
+    if screen.is_verbose
+        && let Some(note) = note_of_unknown_fields(&output.unknown_fields)
+    {
+        screen.text("", screen.paint(Tone::Soft, format!("{note}.")));
     }
     let step = if code == 0 { None } else { view.next_step.as_ref() };
     if step.is_some() || !view.commands.is_empty() {

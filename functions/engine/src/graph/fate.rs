@@ -14,8 +14,6 @@ pub enum Fate {
     Snapshot,
     /// Make no call. The state records it until everything else is deleted.
     Retain(Retention),
-    /// Its policy is not known (display-safe). The resource fails, because Ebb does not guess.
-    Unknown(String),
 }
 
 /// Why a resource is retained.
@@ -43,7 +41,6 @@ impl Fate {
             Policy::Snapshot => Fate::Snapshot,
             Policy::Retain if row.retained_by_request => Fate::Retain(Retention::Request),
             Policy::Retain => Fate::Retain(Retention::Policy),
-            Policy::Unknown(name) => Fate::Unknown(name),
         }
     }
 

@@ -38,6 +38,8 @@ pub enum Protection {
 /// What the guardrails look at in one state.
 struct Facts<'a> {
     stack: &'a str,
+    /// The earlier name of a retained nested stack that is a stack of its own now. The guardrails on names apply to both.
+    detached_from: Option<String>,
     protect_tag: Option<OnResource>,
     denied_type: Option<OnResource>,
     resources: usize,
@@ -54,6 +56,10 @@ struct OnResource {
 struct Finding {
     protection: Protection,
     refusal: RunError,
+}
+
+fn earlier_names<'a>(tree: &'a [Facts<'_>]) -> impl Iterator<Item = &'a str> {
+    tree.iter().filter_map(|state| state.detached_from.as_deref())
 }
 
 impl Facts<'_> {
@@ -101,7 +107,7 @@ impl Guardrails {
 
     /// Returns the refusal by `DenyStacks`, or else by a protecting tag, if one applies to any stack of the tree.
     fn by_name_or_tag(&self, stack: &str, tree: &[Facts<'_>]) -> Option<Finding> {
-        let mut stacks = [stack].into_iter().chain(tree.iter().map(|state| state.stack));
+        let mut stacks = [stack].into_iter().chain(tree.iter().map(|state| state.stack)).chain(earlier_names(tree));
         if let Some((name, denied)) = stacks.find_map(|name| Some((name, matching(&self.deny, name)?))) {
             return Some(Finding { protection: Protection::DenyStacks, refusal: denied_stack(name, denied) });
         }
@@ -111,8 +117,8 @@ impl Guardrails {
 
     /// Returns the first refusal by `AllowStacks`, `AllowedRegions`, `DenyTypes` or `MaxResources`, if there is one.
     fn by_limit(&self, StackRef { stack, region }: &StackRef, tree: &[Facts<'_>]) -> Option<Finding> {
-        if !self.allows(stack) {
-            return Some(Finding { protection: Protection::AllowStacks, refusal: self.not_allowed(stack) });
+        if let Some(name) = [stack.as_str()].into_iter().chain(earlier_names(tree)).find(|name| !self.allows(name)) {
+            return Some(Finding { protection: Protection::AllowStacks, refusal: self.not_allowed(name) });
         }
         if let Err(refusal) = self.check_region(region) {
             return Some(Finding { protection: Protection::AllowedRegions, refusal });
@@ -133,6 +139,7 @@ impl Guardrails {
         let somewhere = |name: String| OnResource { name, logical_id: None };
         Facts {
             stack,
+            detached_from: state.detached_from.clone(),
             protect_tag: self.protect_tags.among(state).map(somewhere),
             denied_type: state.types.iter().find(|name| self.denies_type(name)).cloned().map(somewhere),
             resources: state.resources,
@@ -154,7 +161,8 @@ impl Guardrails {
             denied_type = denied_type.or_else(|| self.denies_type(&row.resource_type).then(|| here(row.resource_type.clone())));
         }
         let has_termination_protection = state.has_termination_protection();
-        Facts { stack, protect_tag, denied_type, resources: state.resource_count(), has_termination_protection }
+        let detached_from = state.detached_from().map(|from| from.stack_name);
+        Facts { stack, detached_from, protect_tag, denied_type, resources: state.resource_count(), has_termination_protection }
     }
 
     /// Settings that may not do what Ebb's administrator thinks. `stacks` are the names of today's stacks.

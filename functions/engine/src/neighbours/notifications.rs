@@ -10,8 +10,8 @@ const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Entries {
     pub(super) bucket: String,
-    /// Only those with the `StackId` that cdkd makes of this logical ID. `None` for all.
-    logical_id: Option<String>,
+    /// Only those with this `StackId`. Without a recorded one, this is the logical ID, of which cdkd has made it. `None` for all.
+    stack_id: Option<String>,
 }
 
 impl Entries {
@@ -21,7 +21,8 @@ impl Entries {
             return None;
         }
         let bucket = row.properties.get("BucketName").and_then(Value::as_str)?;
-        Some(Entries { bucket: bucket.to_owned(), logical_id: Some(row.logical_id.clone()) })
+        let stack_id = row.handler_stack_id.as_ref().unwrap_or(&row.logical_id);
+        Some(Entries { bucket: bucket.to_owned(), stack_id: Some(stack_id.clone()) })
     }
 
     /// The entries that its handler removes. If its stack has created the bucket, these are all.
@@ -29,14 +30,14 @@ impl Entries {
         let is_managed = row.properties.get("Managed").is_none_or(|managed| is_true(Some(managed)));
         let mut entries = Entries::from_row(row)?;
         if is_managed {
-            entries.logical_id = None;
+            entries.stack_id = None;
         }
         Some(entries)
     }
 
-    /// Says whether these entries include `other`: they are on the same bucket, and are all of them or have the same logical ID.
+    /// Says whether these entries include `other`: they are on the same bucket, and are all of them or have the same `StackId`.
     pub(super) fn include(&self, other: &Entries) -> bool {
-        self.bucket == other.bucket && (self.logical_id.is_none() || self.logical_id == other.logical_id)
+        self.bucket == other.bucket && (self.stack_id.is_none() || self.stack_id == other.stack_id)
     }
 
     /// Hashes the bucket's notifications for the index, whoever's entries these are.

@@ -46,6 +46,9 @@ pub struct StateSummary {
     pub may_hide_protection: bool,
     /// The index has the schema, and not whether Ebb accepts it, because the parameter can change while the state does not.
     pub newer_schema: Option<NewerSchema>,
+    pub unknown_fields: BTreeSet<String>,
+    /// For a retained nested stack that is a stack of its own now: its earlier name.
+    pub detached_from: Option<String>,
     /// What cdkd has not finished, as far as the state itself says so.
     pub needs_cdkd: Option<String>,
     /// Whether it has outputs, which other stacks may import.
@@ -127,6 +130,8 @@ impl StateSummary {
             termination_protection: doc.has_termination_protection(),
             may_hide_protection: doc.may_hide_protection(),
             newer_schema: doc.newer_schema(),
+            unknown_fields: doc.unknown_field_names(),
+            detached_from: doc.detached_from().map(|from| from.stack_name),
             needs_cdkd: unfinished::in_state(doc).map(str::to_owned),
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),

@@ -68,9 +68,14 @@ fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) ->
         id: text::display(id),
         resource_type: row.shown_type(),
         physical_id: row.physical_id.as_deref().map(text::display).unwrap_or_default(),
-        why: match seen.last_seen {
-            LastSeen::Begun => format!("{}. If it exists, it is an {}", seen.last_seen.why(), row.shown_type()),
-            other => other.why().to_owned(),
+        why: match (seen.last_seen, &seen.wanted_name) {
+            (LastSeen::Begun, Some(name)) => format!(
+                "a deployment began to create it and did not finish. If it exists, it is the {} {}",
+                row.shown_type(),
+                text::brief(name, 255)
+            ),
+            (LastSeen::Begun, None) => format!("{}. If it exists, it is an {}", seen.last_seen.why(), row.shown_type()),
+            (other, _) => other.why().to_owned(),
         },
         record_at: seen.record_at.clone(),
         facts: Facts {

@@ -9,6 +9,7 @@ mod remains;
 pub mod same;
 mod settle;
 pub mod status;
+mod unsettled;
 pub mod wave;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +30,7 @@ use crate::plan::foreseen::{Foreseen, Foresight};
 use crate::{Status, TaskResult};
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
-pub const RECORD_VERSION: u64 = 10;
+pub const RECORD_VERSION: u64 = 11;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
@@ -93,6 +94,9 @@ pub struct RunRecord {
     /// The kinds of the warnings that are not general, by their texts.
     #[serde(default, skip_serializing_if = "is_default")]
     pub kinds_of_warnings: BTreeMap<String, WarningKind>,
+    /// The fields of the states that Ebb does not know.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown_fields: Vec<String>,
     /// Whether the state did not exist any more when the run had the lock.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub absent: bool,

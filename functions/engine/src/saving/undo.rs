@@ -143,6 +143,5 @@ fn by_its_policy(node: &Node) -> &'static str {
             "the next teardown saves it again, because an earlier one has noted that in the state"
         }
         Fate::Retain(_) => "the next teardown retains it by its DeletionPolicy. A run with deleteRetained deletes it",
-        Fate::Unknown(_) => "the next teardown fails at it, because Ebb does not know its DeletionPolicy",
     }
 }

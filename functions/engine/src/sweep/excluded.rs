@@ -240,7 +240,8 @@ impl Excluded {
     }
 }
 
-/// Whether someone has decided that the stack stays: with a keep, a guardrail, a new deployment or a plan. Ebb's own stack counts, too.
+/// Whether someone has decided that the stack stays: with a keep, a guardrail, a policy, a new deployment or a plan. Ebb's own stack
+/// counts, too.
 pub fn is_meant_to_stay(refusal: Refusal) -> bool {
     refusal.is_guardrail()
         || matches!(
@@ -251,5 +252,6 @@ pub fn is_meant_to_stay(refusal: Refusal) -> bool {
                 | Refusal::ScheduleChanged
                 | Refusal::BeyondPlan
                 | Refusal::OwnResource
+                | Refusal::RetainedStack
         )
 }

@@ -28,6 +28,9 @@ pub struct ListedState {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub nested: bool,
+    /// For a retained nested stack that is a stack of its own now: its earlier name.
+    pub detached_from: Option<String>,
+    pub unknown_fields: BTreeSet<String>,
     pub termination_protection: bool,
     /// Whether its cdkd may be too old to record `terminationProtection`.
     pub may_hide_protection: bool,
@@ -105,6 +108,8 @@ impl ListedState {
         let facts = Facts {
             is_list: false,
             nested: summary.nested,
+            detached_from: summary.detached_from.clone(),
+            unknown_fields: summary.unknown_fields.clone(),
             termination_protection: summary.termination_protection,
             may_hide_protection: summary.may_hide_protection,
             last_modified: summary.last_modified,
@@ -170,6 +175,11 @@ impl Tree {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
 
+    /// Returns the earlier name of a retained nested stack that is a stack of its own now, or `None` for any other stack.
+    pub fn detached_from(&self) -> Option<&str> {
+        self.facts.as_ref().ok()?.detached_from.as_deref()
+    }
+
     pub fn deployed_at(&self) -> Option<Millis> {
         self.facts.as_ref().ok()?.deployed_at
     }
@@ -218,6 +228,7 @@ pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
                 tree.needs_cdkd = tree.needs_cdkd.take().or(facts.needs_cdkd);
                 tree.due = std::mem::take(&mut tree.due).and(facts.due);
                 tree.tags = std::mem::take(&mut tree.tags).and(facts.tags);
+                tree.unknown_fields.extend(facts.unknown_fields);
                 tree.owners.extend(facts.owners);
                 tree.exports |= facts.exports;
                 tree.is_trimmed |= facts.is_trimmed;

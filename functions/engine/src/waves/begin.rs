@@ -113,12 +113,14 @@ fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Prefl
     let is_custom = is_custom_resource(&row.resource_type);
     let policy = if row.origin() == Some(Origin::Superseded) { "UpdateReplacePolicy" } else { "DeletionPolicy" };
     match fate {
+        Fate::Retain(why @ crate::Retention::Policy) if row.has_unreadable_policy() => {
+            Err((Status::Retained, why.code(), format!("retained, because Ebb cannot read its {policy}, which may be Retain")))
+        }
         Fate::Retain(why @ crate::Retention::Policy) => Err((Status::Retained, why.code(), format!("retained by its {policy}"))),
         Fate::Retain(why) => {
             let offer = if matches!(why, crate::Retention::Marked(_)) { choices::way_out(run, row) } else { "" };
             Err((Status::Retained, why.code(), text::display(&(why.message() + offer))))
         }
-        Fate::Unknown(name) => Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the {policy} {name} is not known"))),
         // Ebb finds a nested stack by name and logical id. cdkd makes up its physical id.
         _ if row.is_nested_stack() => Ok(None),
         // Most resources need no copy of their properties, which can be long.

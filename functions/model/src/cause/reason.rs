@@ -159,8 +159,6 @@ codes! {
     TakenOver => "Look at its objects. If no one needs them, name it in confirmResources" if [ConfirmResources] else "Look at its objects. If no one needs them, delete it by hand",
     /// The worker could not read the stack's state, or could not assume the role for the delete.
     Unavailable,
-    /// Ebb does not know the `DeletionPolicy` of the resource.
-    UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
     /// Nothing proves that the resource with this name in AWS is still the recorded one. This can happen to a leftover, to an
     /// imported inline policy, and to what a failed deployment or a replacement has left.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
@@ -245,7 +243,6 @@ impl Code {
             | Code::NotEmpty
             | Code::Renamed
             | Code::RequestTooLarge
-            | Code::UnknownDeletionPolicy
             | Code::WrongAccount
             | Code::WrongRegion => WayOut::Retain,
             Code::Denied | Code::HasGrants => WayOut::Change,

@@ -98,6 +98,8 @@ refusals! {
     ReadOnlyState => "update Ebb, pin cdkd, or read what cdkd has changed and let Ebb's administrator accept it with the parameter AcceptSchemaUpTo",
     /// The state has no region, and nothing shows that its resources are in that of the request.
     RegionNotProved => "find out in which region the resources are, and name it in the request",
+    /// The stack was a nested one that its parent has retained, or that someone has saved.
+    RetainedStack => "check that no one needs the resources of the stack any more",
     /// A sweep spares the stack, because someone has disabled, removed or changed its schedule during or after the notice.
     ScheduleChanged => "wait for the next start of the schedule, or start a new sweep",
     /// The dashboard for viewers was asked to change something.

@@ -124,6 +124,7 @@ impl Refusal {
             }
             Refusal::ReadOnlyState => RunResult::UnsupportedVersion,
             Refusal::RegionNotProved => RunResult::InvalidRequest,
+            Refusal::RetainedStack => RunResult::NestedChild,
             Refusal::TooLarge => RunResult::MalformedState,
             _ => RunResult::Refused,
         };

@@ -23,7 +23,7 @@ pub enum WarningKind {
     Unmatched,
     /// Retained resources have names that the stack's next deployment may ask for.
     RetainedNames,
-    /// A state has a schema or a field that this version of Ebb does not know.
+    /// A state has a schema that this version of Ebb does not know.
     UnknownState,
     /// A delete can fail, for example because it has failed in an earlier teardown.
     MayFail,

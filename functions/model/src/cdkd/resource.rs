@@ -37,6 +37,8 @@ pub struct Resource {
     pub snapshot: bool,
     /// See [`crate::Row::typed_leaves`].
     pub typed_leaves: Option<TypedLeaves>,
+    /// See [`crate::Row::handler_stack_id`].
+    pub handler_stack_id: Option<String>,
     /// See [`crate::Row::locations`].
     pub locations: Vec<Location>,
     /// See [`crate::Row::observed_secrets`].

@@ -7,6 +7,8 @@ use serde_json::Value;
 use crate::{Refusal, Result, RunError, StackKey, StateDoc, json, root_of, text};
 
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";
+const DETACHING: &str = "a retained nested stack has not finished moving to a stack of its own. Repeat the deployment or the \
+                         teardown of its parent that has retained it";
 const MAY_PROTECT: &str = concat!(
     "its state has an unknown field whose name says `protect` or `retain`. Update Ebb, or use ",
     crate::destroy_one_stack!()
@@ -23,6 +25,9 @@ pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, _journal: 
 pub fn in_state(state: &StateDoc) -> Option<&'static str> {
     if state.member("pendingMovesOut").is_some_and(|moves| moves != Value::Array(Vec::new())) {
         return Some(MOVING);
+    }
+    if state.is_being_detached() {
+        return Some(DETACHING);
     }
     state.has_unknown_protection().then_some(MAY_PROTECT)
 }

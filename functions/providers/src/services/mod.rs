@@ -193,7 +193,7 @@ functions! {
             delete(iam::policy::managed_policy) current(iam::current::managed_policy) blockers(iam::policy::users);
         "AWS::IAM::Policy" => delete(iam::policy::policy) current(iam::current::policy);
         "AWS::IAM::Role" => delete(iam::role::role) current(iam::current::role) blockers(iam::role::profiles);
-        "AWS::IAM::User" => delete(iam::user::user) current(iam::current::user);
+        "AWS::IAM::User" => delete(iam::user::user) current(iam::current::user) blockers(iam::user::keys_that_stay);
         "AWS::IAM::UserToGroupAddition" => delete(iam::group::user_to_group_addition);
         "AWS::KMS::Alias" => delete(kms::alias);
         "AWS::KMS::Key" => delete(kms::key) blockers(kms::grants);

@@ -11,6 +11,8 @@ pub(crate) struct TestInventory {
     rows: Vec<Row>,
     /// The IDs that the stack `Other` records.
     pub(crate) other_stack_ids: Vec<String>,
+    /// The IDs that the stack `Old` has retained.
+    pub(crate) retained_ids: Vec<String>,
     pub(crate) left_behind: Vec<Identity>,
     pub(crate) blocked: Vec<Identity>,
 }
@@ -48,6 +50,10 @@ impl Inventory for TestInventory {
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {
         Ok(self.other_stack_ids.contains(&identity.physical_id).then(|| "Other".to_owned()))
+    }
+
+    async fn retaining_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {
+        Ok(self.retained_ids.contains(&identity.physical_id).then(|| "Old".to_owned()))
     }
 
     fn is_guarded(&self, _: &str, tags: &[(String, String)]) -> bool {

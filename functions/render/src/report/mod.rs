@@ -30,7 +30,7 @@ use crate::advice::requests::for_others;
 use crate::command::{Ebb, NextCommand};
 use crate::view::{ResultView, TeardownEnd};
 
-const REPORT_VERSION: u32 = 6;
+const REPORT_VERSION: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -69,6 +69,9 @@ pub struct Report {
     /// What is still in AWS on purpose, or for some time.
     pub leftovers: Vec<Leftover>,
     pub warnings: Vec<String>,
+    /// The fields of cdkd's state that this version of Ebb does not know.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unknown_fields: Vec<String>,
     pub states: Vec<StateReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub plan: Option<Forecast>,
@@ -169,6 +172,7 @@ impl Report {
             effects: output.effects,
             leftovers: leftovers::still_in_aws(record, result),
             warnings: output.warnings.texts(),
+            unknown_fields: output.unknown_fields,
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),
             plan: forecast.cloned(),
             resources: resource::all(record),

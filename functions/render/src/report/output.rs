@@ -84,6 +84,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
             .map(|row| left(row, &record.run))
             .collect(),
         warnings: record.sorted_warnings(longest_warning),
+        unknown_fields: record.unknown_fields.clone(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: plan::effects_in_record(record),
         has_only_ended_entries: result == RunResult::LeftoversDeleted && record.counts().had_nothing_to_delete(&still_in_aws),

@@ -311,6 +311,7 @@ fn about(report: &Report) -> Markup {
         ("Options", set.join(" ")),
         ("Role", run.role.clone().unwrap_or_default()),
         ("State", states.collect::<Vec<_>>().join(", ")),
+        ("Unknown fields of the state", report.unknown_fields.join(", ")),
         ("State bucket", format!("{}, prefix {}", run.bucket, run.prefix)),
         ("Run", run.run_id.clone()),
         ("Bound to the plan", run.plan.clone().unwrap_or_default()),

@@ -29,7 +29,8 @@ use ebb_store::bucket::retry::retry_while;
 use ebb_store::cdkd::state_file;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
 use ebb_store::record;
-use ebb_store::record::reconcile::{Files, reconcile, set_digests};
+use ebb_store::record::next_state::set_last_digests;
+use ebb_store::record::reconcile::{Files, reconcile};
 use ebb_store::record::{StoredRecord, results};
 use responses::remove_responses;
 use settle::{may_settle, settle};
@@ -341,7 +342,7 @@ impl<'a> Finisher<'a> {
             Ok(deleted) => {
                 deleted.iter().for_each(|result| record.was_deleted(result));
                 record.stacks.values_mut().for_each(|digests| digests.before.clone_from(&digests.after));
-                set_digests(record, &files);
+                set_last_digests(record, &files);
                 if !deleted.is_empty() {
                     let warnings = Box::pin(left::end_marks(self.bucket, self.clock, record)).await;
                     record.warn_all(Caution::General, warnings);

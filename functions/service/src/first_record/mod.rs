@@ -26,7 +26,7 @@ use ebb_engine::retention::needs::unwritten_key_holders;
 use ebb_engine::sweep::last_deployment::last_deployment;
 use ebb_engine::waves::note_added_resources;
 use ebb_engine::{Graph, RunRecord, Status, waves};
-use ebb_model::cdkd::state::warn_of_unknown_fields;
+use ebb_model::cdkd::state::UnknownInStates;
 use ebb_model::{Caution, Code, Result, RunError, RunResult};
 use ebb_store::record::reconcile::Files;
 
@@ -36,7 +36,7 @@ use crate::guardrails::extended_rights;
 use crate::handlers::planner::PlannerDeps;
 use crate::marks::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
-use crate::survey::{Broken, Survey, run_scope};
+use crate::survey::{Broken, Survey, detached, run_scope};
 
 /// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
 #[derive(Clone, Copy)]
@@ -113,8 +113,9 @@ pub(crate) async fn make(
     remember::keys_of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
     Box::pin(note_occupants(at, &neighbours.verdict.occupants, &mut record.remains)).await;
 
-    // 5. A nested stack whose state cannot be used fails, unless it stays anyway.
+    // 5. A nested stack whose state cannot be used fails, unless it stays anyway. One that stays gets a new name.
     fail_broken(&mut record, findings.broken);
+    detached::note_new_names(&mut record, &findings.for_candidates.inside);
 
     // 6. The first wave asks AWS whether the marks still apply, and about what the history names. A run that begins again has its
     //    answer about the marks, and continues to count where it was.
@@ -172,7 +173,7 @@ fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -
     let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
     let deployment = last_deployment(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
     let states = survey.files.values().map(|file| &file.doc);
-    let unknown_fields = warn_of_unknown_fields(states.chain(survey.lives.with_accepted_schemas(at.guardrails.schemas)));
+    let unknown = UnknownInStates::find(states.chain(survey.lives.with_accepted_schemas(at.guardrails.schemas)));
     let root = if at.run.dry_run { survey.files.get(&at.run.stack) } else { None };
     let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
     let is_without_state = survey.files.get(&at.run.stack).is_some_and(|file| file.is_of_journal());
@@ -183,7 +184,8 @@ fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -
     files.lives = survey.lives;
 
     let mut record = waves::begin(at.run.clone(), &survey.graph, digests, survey.orphans, at.clock.now());
-    record.warn_all(Caution::UnknownState, unknown_fields);
+    record.warn_all(Caution::UnknownState, unknown.warning);
+    record.unknown_fields = unknown.fields;
     record.warn_all(Caution::NotDeleted, survey.warnings);
     record.remains = survey.remains;
     record.traces.marked = survey.marks.marked;

@@ -107,6 +107,7 @@ pub async fn stacks(site: &Site, dates_for: Option<&[String]>, deps: &OverviewDe
             is_without_state: stored.without_state.contains(&stack),
             may_hide_protection: facts.is_some_and(|facts| facts.may_hide_protection && facts.resources > 0)
                 && stored.protection(&stack).is_none(),
+            unknown_fields: facts.iter().flat_map(|facts| facts.unknown_fields.iter().cloned()).collect(),
             // The notice of another sweep can outlast the keep.
             stays_with: if matches!(next, Next::Announced { .. }) { None } else { needed.remove(&stack) },
             next: Some(next),

@@ -72,9 +72,14 @@ impl StoredStacks {
             runs,
             objects,
         };
-        for stack in stored.trees.iter().map(Tree::stack_ref) {
-            let key = site.key(&stack);
-            let Some(kept) = stored.find_keep(&key, now) else { continue };
+        for tree in &stored.trees {
+            let stack = tree.stack_ref();
+            // The keep of its earlier parent counts for a retained nested stack that has moved.
+            let keys = [tree.stack.as_str()].into_iter().chain(tree.detached_from()).map(|name| site.key(&stack).sibling(name));
+            let keeps = keys.filter_map(|key| Some((stored.find_keep(&key, now)?, key)));
+            let Some((kept, key)) = keeps.max_by_key(|(kept, _)| kept.as_ref().map_or(Millis::MAX, |kept| kept.until)) else {
+                continue;
+            };
             let misnamed = stored.keeps_of(&key, now).map(|(name, _)| name).find(|name| **name != key.kept());
             stored.misnamed_keeps.extend(misnamed.map(|name| (stack.clone(), text::display(name))));
             stored.keeps.insert(stack, kept);
@@ -168,7 +173,12 @@ fn protections(states: &[IndexedState], deps: &OverviewDeps) -> BTreeMap<StackRe
     // A nested stack that has outlived its root has a row of its own.
     let judge = |state: &IndexedState| {
         let stack = StackRef { stack: state.listed.stack.clone(), ..root(state) };
-        let protection = deps.guardrails.refusal(&stack, by_root.get(&root(state))?)?;
+        let by_earlier_parent = || {
+            let earlier = state.summary()?.detached_from.as_ref()?;
+            let tree = by_root.get(&StackRef { stack: root_of(earlier).to_owned(), ..root(state) })?;
+            tree.iter().find_map(|(name, summary)| deps.guardrails.protection(name, summary))
+        };
+        let protection = deps.guardrails.refusal(&stack, by_root.get(&root(state))?).or_else(by_earlier_parent)?;
         Some((stack, protection))
     };
     states.iter().filter_map(judge).collect()

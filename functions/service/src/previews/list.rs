@@ -10,7 +10,6 @@ use ebb_engine::leftovers::remains::{Remainder, Standing, sort_remains};
 use ebb_engine::previews::{Keep, ListOfLeftovers, Lock, Patterns, Preview, PreviewStack};
 use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::failures::Failures;
-use ebb_model::id::nesting;
 use ebb_model::request::MadeWithin;
 use ebb_model::{Millis, Result, StackRef};
 use ebb_store::leftovers::{StackList, unusable};
@@ -108,7 +107,8 @@ impl Reader<'_> {
         Ok(object.and_then(|object| Failures::parse(&object.body)).unwrap_or_default())
     }
 
-    /// Describes one stack. Returns `None` for a nested stack that someone has saved: it outlives its preview on purpose.
+    /// Describes one stack. Returns `None` for a nested stack that outlives its preview on purpose: someone has saved it, or it has
+    /// moved because its parent has retained it, and the run deletes nothing that is retained.
     async fn stack(
         &self,
         tree: &Tree,
@@ -117,7 +117,9 @@ impl Reader<'_> {
         failures: &Failures,
     ) -> Result<Option<PreviewStack>> {
         let (Reader { site, deps, .. }, stack) = (self, tree.stack_ref());
-        if nesting::is_nested(&tree.stack) && is_saved_stack(&*site.bucket, &site.key(&stack)).await? {
+        let as_nested = site.key(&stack).sibling(tree.detached_from().unwrap_or(&tree.stack));
+        let is_retained = tree.detached_from().is_some() && !self.wanted.options.delete_retained;
+        if is_retained || is_saved_stack(&*site.bucket, &as_nested).await? {
             return Ok(None);
         }
         let mut pushes = Vec::new();

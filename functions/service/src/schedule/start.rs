@@ -110,7 +110,7 @@ impl Start {
         let names_more = retains || !request.goes_with.is_empty();
         match by_itself {
             ByItself::Leaves => false,
-            ByItself::NeedsMore => names_more || self.nested_stack().is_some(),
+            ByItself::NeedsMore => names_more || request.options.allow_nested_child,
             ByItself::MayRun => true,
         }
     }

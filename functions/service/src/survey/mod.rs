@@ -6,6 +6,7 @@
 //! say about each.
 
 mod after_repair;
+pub(crate) mod detached;
 pub(crate) mod first_deployment;
 mod journals;
 mod named_resources;
@@ -152,22 +153,26 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let mut nodes = Node::all(states.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, at.run, guardrails, states.files.get(&at.run.stack).and_then(|file| file.kms_key.as_deref()))?;
     named_resources::check(at.bucket, at.run, &nodes).await?;
-    let mut marks = give_fates(at, &mut nodes, marks?, gone).await?;
-    let overridden = Box::pin(overridden::find(at, &mut nodes, gone)).await?;
+    let mut marks = give_fates(at, &states.files, &mut nodes, marks?, gone).await?;
+    let overridden = Box::pin(overridden::find(at, &states.files, &mut nodes, gone)).await?;
     marks.left_on_purpose = std::mem::take(&mut states.left_on_purpose);
     states.leave_retained_stacks(&mut nodes);
     Ok(Some(Survey { marks, overridden, ..survey_states(at, states, nodes).await? }))
 }
 
-/// Reads the marks of the `nodes`, and gives each its fate.
+/// Reads the marks of the `nodes` of these `files`, and gives each its fate.
 async fn give_fates(
     at: Neighbourhood<'_>,
+    files: &BTreeMap<String, StateFile>,
     nodes: &mut [Node],
     marks: retained::ListedMarks,
     gone: &Gone,
 ) -> Result<retained::Spared> {
     let Neighbourhood { bucket, run, .. } = at;
-    let unwritten = Box::pin(after_repair::find(at, &marks)).await?;
+    let mut unwritten = Box::pin(after_repair::find(at, &marks)).await?;
+    for (path, entries) in Box::pin(detached::earlier_marks(at, files, nodes, &marks)).await? {
+        unwritten.entry(path).or_default().extend(entries);
+    }
     let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, nodes)).await?;
     let marks = marks.spared(bucket, run, nodes, gone).await?;

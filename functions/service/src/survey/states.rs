@@ -13,9 +13,9 @@ use ebb_store::cdkd::state_file::{StateFile, tree as whole_tree};
 use ebb_store::cdkd::unfinished::Unfinished;
 use ebb_store::keeps::check_kept;
 
-use super::Broken;
 use super::first_deployment::FirstDeployment;
 use super::journals::{Journals, left_on_purpose};
+use super::{Broken, detached};
 use crate::neighbours::{Inside, Neighbourhood};
 
 /// How many levels deep stacks may be nested. More than two are rare.
@@ -43,6 +43,7 @@ impl States {
         let (root, listed) = tokio::join!(read_root(at, guardrails, region_given, &mut journals), whole_tree::keys(bucket, run));
         let Some(root) = root? else { return Ok(None) };
         let last_modified = root.doc.last_modified();
+        let earlier = detached::earlier_key(run, &root.doc);
         let may_be_second = may_be_second_teardown(run, &root);
         let spared = Box::pin(left_on_purpose(at, &root)).await;
         let mut files = BTreeMap::from([(run.stack.clone(), root)]);
@@ -57,6 +58,9 @@ impl States {
         let states = Vec::from_iter(states.map(|(stack, state)| (stack.as_str(), state)));
         guardrails.check_tree(&run.key().stack_ref(), &states, run.options.remove_protection)?;
         guardrails.check_options(&run.stack, &run.options)?;
+        if let Some(earlier) = earlier {
+            Box::pin(detached::check(at, guardrails, &earlier)).await?;
+        }
         // The stacks around a nested one are neighbours.
         others.retain(|key| nesting::is_nested_in(&key.stack, &run.stack));
         inside.retain(|stack, _| nesting::is_nested_in(stack, &run.stack));

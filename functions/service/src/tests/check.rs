@@ -124,7 +124,7 @@ async fn a_state_with_another_region_is_refused() {
 
 #[tokio::test(start_paused = true)]
 async fn a_malformed_state_or_one_of_another_version_is_refused() {
-    for version in [json!(19), json!("8"), Value::Null] {
+    for version in [json!(20), json!("8"), Value::Null] {
         let message =
             refused(&check_of(&edit(NETWORK, |state| state["version"] = version.clone())).await, RunResult::UnsupportedVersion);
         assert!(message.contains("Unsupported state schema version"), "{message}");

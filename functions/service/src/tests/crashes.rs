@@ -206,7 +206,7 @@ async fn a_nested_stack_whose_state_cannot_be_used_fails_and_stays() {
 
 #[tokio::test(start_paused = true)]
 async fn a_nested_stack_that_is_retained_or_has_an_unknown_policy_keeps_its_resources() {
-    for (policy, status) in [("Keep", Status::Failed), ("Retain", Status::Retained)] {
+    for policy in ["Keep", "Retain"] {
         let fixture = Fixture::new();
         let run = run("Storefront", "us-east-1", json!({"deleteData": true, "removeProtection": true}));
         let child = run.key().sibling("Storefront~SearchNested1B");
@@ -218,7 +218,7 @@ async fn a_nested_stack_that_is_retained_or_has_an_unknown_policy_keeps_its_reso
             assert!(segment.answer.iter().flat_map(|a| &a.tasks).all(|task| task.id.starts_with("Storefront/")));
             segment.all(TaskOutcome::Deleted, &[]);
         }
-        assert_eq!(fixture.record(&run).resources["Storefront/SearchNested1B"].status, status);
+        assert_eq!(fixture.record(&run).resources["Storefront/SearchNested1B"].status, Status::Retained);
         assert_eq!(fixture.object(&child.state()).as_deref(), Some(CHILD));
     }
 }

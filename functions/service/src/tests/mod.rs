@@ -23,6 +23,7 @@ mod plan;
 mod principles;
 mod protected;
 mod real_apps;
+mod real_buckets;
 mod records;
 mod scene;
 mod shared_folders;

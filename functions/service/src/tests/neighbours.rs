@@ -194,7 +194,7 @@ async fn a_resource_stays_if_a_neighbours_state_of_a_newer_version_contains_its_
     for (id, is_kept) in [("shared-data", true), ("shared-data-2", false)] {
         let fixture = Fixture::new();
         let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "shared-data", json!({}), &[])}));
-        let newer = json!({"version": 19, "things": [{"is": "AWS::S3::Bucket", "id": id}]});
+        let newer = json!({"version": 20, "things": [{"is": "AWS::S3::Bucket", "id": id}]});
         fixture.put("cdkd/Second/us-east-1/state.json", &newer.to_string());
         let deleted = to_the_end(&mut Segment::new(&fixture, run.clone())).await;
         assert_eq!(deleted.is_empty(), is_kept, "{id}");

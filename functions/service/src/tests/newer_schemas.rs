@@ -14,7 +14,7 @@ use crate::testing::{Fixture, Segment, run};
 
 const QUEUE_URL: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/jobs";
 const QUEUE_ARN: &str = "arn:aws:sqs:us-east-1:123456789012:jobs";
-const ACCEPT_19: (&str, &str) = ("EBB_ACCEPT_SCHEMA_UP_TO", "19");
+const ACCEPT_20: (&str, &str) = ("EBB_ACCEPT_SCHEMA_UP_TO", "20");
 
 fn path(stack: &str) -> String {
     format!("cdkd/{stack}/{REGION}/state.json")
@@ -88,19 +88,19 @@ async fn a_newer_neighbour_that_uses_a_queue_refuses_its_whole_stack_wherever_it
     let (user, idle) = (function(json!({"QUEUE": QUEUE_URL})), function(json!({})));
     let grant = json!({"Statement": [{"Effect": "Allow", "Action": "*", "Resource": QUEUE_ARN}]});
     for (what, neighbour) in [
-        ("a known property", json!({"version": 19, "resources": {"Fn": user}})),
+        ("a known property", json!({"version": 20, "resources": {"Fn": user}})),
         (
             "a new field of a resource",
-            json!({"version": 19, "resources": {"Fn": with(idle.clone(), "sources", json!([QUEUE_ARN]))}}),
+            json!({"version": 20, "resources": {"Fn": with(idle.clone(), "sources", json!([QUEUE_ARN]))}}),
         ),
-        ("a new field of the stack", json!({"version": 19, "resources": {}, "lookups": [{"value": QUEUE_URL}]})),
-        ("a key in a new field", json!({"version": 19, "resources": {}, "lookups": {QUEUE_ARN: true}})),
-        ("a policy in a new field", json!({"version": 19, "resources": {}, "grants": grant})),
+        ("a new field of the stack", json!({"version": 20, "resources": {}, "lookups": [{"value": QUEUE_URL}]})),
+        ("a key in a new field", json!({"version": 20, "resources": {}, "lookups": {QUEUE_ARN: true}})),
+        ("a policy in a new field", json!({"version": 20, "resources": {}, "grants": grant})),
         (
             "an unknown form of a field",
-            json!({"version": 19, "resources": {"Fn": with(user.clone(), "dependencies", json!({}))}}),
+            json!({"version": 20, "resources": {"Fn": with(user.clone(), "dependencies", json!({}))}}),
         ),
-        ("resources in a list", json!({"version": 19, "resources": [user]})),
+        ("resources in a list", json!({"version": 20, "resources": [user]})),
     ] {
         let record = with_neighbour(neighbour).await;
         assert_eq!(deleted(&record), [""; 0], "{what}");
@@ -111,53 +111,53 @@ async fn a_newer_neighbour_that_uses_a_queue_refuses_its_whole_stack_wherever_it
 
 #[tokio::test(start_paused = true)]
 async fn a_table_that_a_new_field_records_by_its_name_is_retained() {
-    let record = with_neighbour(json!({"version": 19, "resources": {}, "adopted": [row(TABLE, "orders", json!({}), &[])]})).await;
+    let record = with_neighbour(json!({"version": 20, "resources": {}, "adopted": [row(TABLE, "orders", json!({}), &[])]})).await;
     assert_eq!((deleted(&record), record.resources["Data/Orders"].status), (vec!["Jobs"], Status::Retained));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_newer_neighbour_holds_no_stranger() {
     let stranger = with(function(json!({"TEAM": "orders"})), "labels", json!({"team": "orders", "kind": "jobs"}));
-    let record = with_neighbour(json!({"version": 19, "resources": {"Fn": stranger}, "theme": "orders"})).await;
+    let record = with_neighbour(json!({"version": 20, "resources": {"Fn": stranger}, "theme": "orders"})).await;
     assert_eq!(deleted(&record), ["Jobs", "Orders"]);
     // In another structure, the word may be a record of the table in a form that Ebb does not recognise.
-    assert_eq!(deleted(&with_neighbour(json!({"version": 19, "resources": [stranger]})).await), ["Jobs"]);
+    assert_eq!(deleted(&with_neighbour(json!({"version": 20, "resources": [stranger]})).await), ["Jobs"]);
 }
 
-fn state_in_schema_19() -> Value {
+fn state_in_schema_20() -> Value {
     let stuck =
         with(row("AWS::SNS::Topic", "arn:aws:sns:us-east-1:123456789012:news", json!({}), &[]), "keepWarm", json!([1, "s3cret"]));
     let table = with(row(TABLE, "S-OrdersA9B65338", json!({}), &[]), "deletionPolicy", json!("Retain"));
     let resources = json!({"Jobs": row("AWS::SQS::Queue", QUEUE_URL, json!({}), &[]), "Stuck": stuck, "Orders": table});
-    json!({"version": 19, "region": REGION, "resources": resources, "hooks": {"after": "s3cret"}})
+    json!({"version": 20, "region": REGION, "resources": resources, "hooks": {"after": "s3cret"}})
 }
 
 #[tokio::test(start_paused = true)]
 async fn only_the_parameter_accepts_a_schema_and_what_ebb_does_not_know_stays_in_the_state() {
     let mut fixture = Fixture::new();
-    fixture.put(&path("S"), &state_in_schema_19().to_string());
+    fixture.put(&path("S"), &state_in_schema_20().to_string());
     let request = json!({"stack": "S", "region": REGION, "confirm": "S"});
-    for (accepted, next) in [("", CheckNext::Refuse), ("18", CheckNext::Refuse), ("19", CheckNext::Lock)] {
+    for (accepted, next) in [("", CheckNext::Refuse), ("19", CheckNext::Refuse), ("20", CheckNext::Lock)] {
         fixture.restart(&[("EBB_ACCEPT_SCHEMA_UP_TO", accepted)]);
         assert_eq!(fixture.check(request.clone()).await.next, next, "{accepted}");
     }
-    assert_eq!(fixture.check(with(request, "acceptSchemaUpTo", json!(19))).await.next, CheckNext::Refuse);
+    assert_eq!(fixture.check(with(request, "acceptSchemaUpTo", json!(20))).await.next, CheckNext::Refuse);
 
     let record = tear_down(&fixture, run_of("S"), &[]).await;
     assert_eq!(deleted(&record), ["Jobs"]);
-    let warning = "Ebb does not know cdkd's schema 19, and continues because the parameter AcceptSchemaUpTo accepts it. It ignores \
+    let warning = "Ebb does not know cdkd's schema 20, and continues because the parameter AcceptSchemaUpTo accepts it. It ignores \
                    these fields: `hooks`, `resources.*.keepWarm`";
     assert_eq!(record.warnings[0], warning);
     let left: Value = serde_json::from_str(&fixture.object(&path("S")).unwrap()).unwrap();
-    let before = state_in_schema_19();
-    assert_eq!((&left["version"], &left["hooks"]), (&json!(19), &before["hooks"]));
+    let before = state_in_schema_20();
+    assert_eq!((&left["version"], &left["hooks"]), (&json!(20), &before["hooks"]));
     assert_eq!(left["resources"], json!({"Stuck": before["resources"]["Stuck"], "Orders": before["resources"]["Orders"]}));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_run_records_its_deletes_although_the_schema_was_withdrawn_meanwhile() {
-    let mut fixture = Fixture::with(&[ACCEPT_19]);
-    fixture.put(&path("S"), &state_in_schema_19().to_string());
+    let mut fixture = Fixture::with(&[ACCEPT_20]);
+    fixture.put(&path("S"), &state_in_schema_20().to_string());
     let run = run_of("S");
     fixture.put_lock(&run.key(), &run, None);
     let mut segment = Segment::new(&fixture, run.clone());
@@ -173,8 +173,8 @@ async fn a_run_records_its_deletes_although_the_schema_was_withdrawn_meanwhile()
 #[tokio::test(start_paused = true)]
 async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     let mut fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
-    fixture.restart(&[ACCEPT_19]);
-    let mut state = state_in_schema_19();
+    fixture.restart(&[ACCEPT_20]);
+    let mut state = state_in_schema_20();
     state["resources"].as_object_mut().unwrap().remove("Stuck");
     fixture.put(&path("S"), &state.to_string());
     assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.ended.unwrap().result, RunResult::Deleted);
@@ -185,23 +185,23 @@ async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     let tidy = || run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
     fixture.restart(&[]);
     let table = tear_down(&fixture, tidy(), &[]).await.resources.into_values().next().unwrap();
-    assert!(table.status == Status::Retained && table.message.unwrap().contains("AcceptSchemaUpTo=19"));
-    fixture.restart(&[ACCEPT_19]);
+    assert!(table.status == Status::Retained && table.message.unwrap().contains("AcceptSchemaUpTo=20"));
+    fixture.restart(&[ACCEPT_20]);
     let record = tear_down(&fixture, tidy(), &[]).await;
     assert_eq!(record.counts().deleted, 1);
-    assert!(record.warnings[0].contains("does not know cdkd's schema 19"), "{:?}", record.warnings);
+    assert!(record.warnings[0].contains("does not know cdkd's schema 20"), "{:?}", record.warnings);
 }
 
 #[tokio::test(start_paused = true)]
 async fn ten_retained_tables_do_not_displace_the_warning_of_an_unknown_schema() {
-    let fixture = Fixture::with(&[ACCEPT_19]);
+    let fixture = Fixture::with(&[ACCEPT_20]);
     let mut tables = json!({});
     let mut variables = json!({});
     for n in 0..10 {
         tables[format!("Table{n}")] = row(TABLE, &format!("orders-{n}"), json!({}), &[]);
         variables[format!("TABLE_{n}")] = format!("arn:aws:dynamodb:us-east-1:123456789012:table/orders-{n}").into();
     }
-    fixture.put(&path("Data"), &json!({"version": 19, "resources": tables}).to_string());
+    fixture.put(&path("Data"), &json!({"version": 20, "resources": tables}).to_string());
     deploy(
         &fixture,
         "Api",
@@ -210,5 +210,5 @@ async fn ten_retained_tables_do_not_displace_the_warning_of_an_unknown_schema() 
     let shown = tear_down(&fixture, Run { dry_run: true, ..run_of("Data") }, &[]).await.sorted_warnings(300);
     assert_eq!(shown.iter().filter(|warning| warning.kind == WarningKind::StaysForOther).count(), 10);
     assert_eq!(shown[0].kind, WarningKind::UnknownState);
-    assert!(shown[0].text.contains("19"), "{shown:?}");
+    assert!(shown[0].text.contains("20"), "{shown:?}");
 }

@@ -208,7 +208,7 @@ async fn if_someone_without_the_lock_changes_the_state_the_run_stops() {
 #[tokio::test(start_paused = true)]
 async fn the_first_plan_repeats_the_checks_and_records_a_refusal() {
     for (state, run_result) in [
-        (edit(NETWORK, |state| state["version"] = json!(19)), RunResult::UnsupportedVersion),
+        (edit(NETWORK, |state| state["version"] = json!(20)), RunResult::UnsupportedVersion),
         (edit(NETWORK, |state| state["resources"] = json!([])), RunResult::MalformedState),
         (edit(NETWORK, |state| state["region"] = json!("us-east-2")), RunResult::RegionMismatch),
         (

@@ -17,7 +17,7 @@ fn with_stuck_queue() -> Value {
 
 #[tokio::test(start_paused = true)]
 async fn a_journal_that_cannot_be_read_is_moved_aside_and_keeps_its_versions() {
-    for (body, is_unread) in [("{", true), (r#"{"journalVersion": 2, "segments": []}"#, true), (r#"{"segments": []}"#, false)] {
+    for (body, is_unread) in [("{", true), (r#"{"journalVersion": 3, "segments": []}"#, true), (r#"{"segments": []}"#, false)] {
         let (fixture, key) = (Fixture::new(), run_of("S").key());
         deploy(&fixture, "S", json!({}));
         fixture.put(&key.rollback_journal(), body);

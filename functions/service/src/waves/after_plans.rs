@@ -16,7 +16,7 @@ use ebb_model::{Bucket, Layout, Result, Run};
 use ebb_store::cdkd::state_file;
 use ebb_store::cdkd::state_file::StateFile;
 use ebb_store::record::earlier_plans;
-use ebb_store::record::reconcile::trimmed;
+use ebb_store::record::next_state::trimmed;
 use ebb_store::{marks, try_at_once};
 
 use crate::buckets::overlay::Overlay;

@@ -25,7 +25,8 @@ use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;
 use ebb_store::record::StoredRecord;
-use ebb_store::record::reconcile::{Files, LastFiles, reconcile, set_digests};
+use ebb_store::record::next_state::set_digests;
+use ebb_store::record::reconcile::{Files, LastFiles, reconcile};
 use ebb_store::{lock, record};
 
 use crate::advice;

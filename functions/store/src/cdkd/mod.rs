@@ -1,5 +1,6 @@
 //! Reads and writes cdkd's own files: states, journals, events and the index of exports.
 
+pub(crate) mod detach;
 pub mod event_log;
 pub(crate) mod exports;
 pub mod journal;

@@ -9,7 +9,9 @@ use ebb_engine::StateSummary;
 use ebb_engine::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_engine::neighbours::shown_prefix;
 use ebb_model::cdkd::keys::{StateKey, is_in_stack_folder, parse_state_key};
+use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::cdkd::state::marked_prefix;
+use ebb_model::id::nesting;
 use ebb_model::{Bucket, BucketError, BucketErrorKind, ListedObject, RunResult, StackKey, StackRef, text};
 use futures::future::{join, try_join};
 
@@ -42,6 +44,20 @@ impl AllStates {
     /// The states whose summaries pass the `test`, and all unreadable ones, because unknown is never no.
     pub fn that_may(&self, test: impl Fn(&StateSummary) -> bool) -> Vec<&(String, IndexedState)> {
         self.states.iter().chain(&self.denied).filter(|(_, state)| state.summary().is_none_or(&test)).collect()
+    }
+
+    /// Says whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too, and so does
+    /// a nested stack that has moved to a name of its own.
+    pub fn has_stack(&self, key: &StackKey) -> bool {
+        let inside = nesting::start_of_nested(&key.stack);
+        let folders = [format!("{}/{}/{}/", key.prefix, key.stack, key.region), format!("{}/{inside}", key.prefix)];
+        if self.journals.iter().any(|journal| folders.iter().any(|folder| journal.starts_with(folder.as_str()))) {
+            return true;
+        }
+        self.states.iter().any(|(prefix, IndexedState { listed, .. })| {
+            let is_there = *prefix == key.prefix && listed.region.as_ref().is_none_or(|region| *region == key.region);
+            is_there && (nesting::is_within(&listed.stack, &key.stack) || may_be_detached(&listed.stack, &key.stack))
+        })
     }
 
     /// Whether `states` has every state of the bucket.

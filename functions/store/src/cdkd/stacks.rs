@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::cause::refusal::Choice;
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
+use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::cdkd::state::peek_region;
 use ebb_model::id::nesting;
 use ebb_model::text::nearest::nearest;
@@ -90,7 +91,8 @@ pub fn no_state(run: &Run) -> String {
     format!("no state of {}{region} under {}/ in bucket {}", text::display(&run.stack), text::display(&run.prefix), run.bucket)
 }
 
-/// Suggests the same stack in other regions, or else stacks with similar names. Leaves out stacks that a request cannot name.
+/// Suggests the same stack in other regions, the stacks to which a nested one has moved, or else those with similar names.
+/// Leaves out stacks that a request cannot name.
 fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
     const MAX_NAMED: usize = 3;
     let listed = keys.iter().filter_map(|key| match parse_state_key(prefix, key)? {
@@ -101,7 +103,14 @@ fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
         |listed: &StackRef| is_stack_name(&listed.stack) && !nesting::is_nested(&listed.stack) && is_region(&listed.region);
     let listed: Vec<StackRef> = listed.filter(can_be_named).collect();
     let names: BTreeSet<&str> = listed.iter().map(|listed| listed.stack.as_str()).collect();
-    let near = if names.contains(stack) { vec![stack] } else { nearest(stack, names) };
+    let moved = Vec::from_iter(names.iter().copied().filter(|name| may_be_detached(name, stack)));
+    let near = if names.contains(stack) {
+        vec![stack]
+    } else if moved.is_empty() {
+        nearest(stack, names)
+    } else {
+        moved
+    };
     let near = near.into_iter().flat_map(|name| listed.iter().filter(move |listed| listed.stack == name));
     let near: Vec<&StackRef> = near.take(MAX_NAMED).collect();
     let Some(StackRef { stack, region }) = near.first() else { return String::new() };

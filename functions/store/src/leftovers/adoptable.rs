@@ -5,11 +5,14 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::{RunRecord, Status};
+use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::cdkd::state::RetainedFile;
+use ebb_model::provider::blockers::Identity;
 use ebb_model::{Bucket, BucketErrorKind, Clock, Result, RunResult, StackKey, text};
 use serde_json::Value;
 
 use crate::bucket::if_unchanged;
+use crate::{objects_under, try_at_once};
 
 /// Reads the stack's `retained.json`. Returns `None` for a file that Ebb may not or cannot read. A missing file counts as empty,
 /// because nothing can be adopted then.
@@ -19,6 +22,26 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Retained
         Err(error) if error.kind == BucketErrorKind::Denied => Ok(None),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Returns a stack under `prefix`, deployed or not, whose `retained.json` lists the resource. Most of these files are empty and have
+/// one ETag, so it reads only one file for each ETag.
+pub async fn stack_listing(bucket: &dyn Bucket, prefix: &str, resource: &Identity) -> Result<Option<String>> {
+    let mut by_etag = BTreeMap::new();
+    for (key, etag) in objects_under(bucket, &format!("{prefix}/")).await? {
+        if let Some(folder) = key.strip_suffix("/retained.json")
+            && let Some(StateKey::Regional(stack)) = parse_state_key(prefix, &format!("{folder}/state.json"))
+        {
+            by_etag.insert(etag, StackKey::new(prefix, &stack.stack, &stack.region));
+        }
+    }
+    let files = try_at_once(Vec::from_iter(by_etag.values().map(|key| read(bucket, key)))).await?;
+    for (key, file) in by_etag.into_values().zip(files) {
+        if file.is_some_and(|file| !file.entries_of(&resource.resource_type, &resource.physical_id).is_empty()) {
+            return Ok(Some(key.stack));
+        }
+    }
+    Ok(None)
 }
 
 /// Takes the resources that the run is about to delete out of `retained.json`. Repeating it changes nothing.

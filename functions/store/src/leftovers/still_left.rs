@@ -58,6 +58,10 @@ impl StillLeft<'_> {
             {
                 continue;
             }
+            // A nested stack is gone when its state is.
+            if entry.nested_stack().is_some_and(|nested| !states.has_stack(&StackKey::new(prefix, &nested, &stack.region))) {
+                continue;
+            }
             if entry.kind != Kind::PendingDeletion || !self.is_rescued(entry, &stack.region, &states).await? {
                 left.push((stack.clone(), entry.clone()));
             }

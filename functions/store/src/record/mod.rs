@@ -2,6 +2,7 @@
 //! called twice for the same step, one call writes the record, and the other reads it and returns the same answer.
 
 pub mod earlier_plans;
+pub mod next_state;
 pub mod reconcile;
 pub mod results;
 

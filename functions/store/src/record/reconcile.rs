@@ -4,18 +4,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use ebb_engine::RunRecord;
 use ebb_engine::leftovers::Lives;
 use ebb_engine::record::StateDigests;
-use ebb_engine::{Fate, RunRecord};
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::text::digest;
 use ebb_model::{Bucket, Clock, Layout, Result, RunError, RunResult, StackKey, StateDoc};
 use futures::future::{join, join3, join4};
 
+use super::next_state::{has_changes, trimmed};
 use crate::bucket::patient::Patient;
 use crate::cdkd::exports::Indexes;
 use crate::cdkd::state_file::StateFile;
-use crate::cdkd::{journal, state_file};
+use crate::cdkd::{detach, journal, state_file};
 use crate::{at_once, leftovers};
 
 /// The state files that this container has read or written, by stack, with the digests of their bodies. A warm container reads
@@ -77,40 +78,6 @@ impl Files {
     }
 }
 
-/// The state after the record's step: `doc` without the deleted resources, and with `Retain` for what the run retains.
-pub fn trimmed(doc: &StateDoc, record: &RunRecord, key: &StackKey) -> Vec<u8> {
-    let (deleted, given_up) = (record.deleted_in(&key.stack).collect(), record.given_up_in(&key.stack).collect());
-    let doc = doc.retaining_by_request(record.retained_by_request_in(&key.stack));
-    doc.retaining(record.retained_keys_in(&key.stack)).trim(&deleted, &given_up, record.at, key)
-}
-
-/// Puts the digests of the states after the record's step into the record. `files` are the states before it.
-pub fn set_digests(record: &mut RunRecord, files: &Files) {
-    if record.run.dry_run {
-        return;
-    }
-    let stacks: Vec<String> = record.stacks.keys().cloned().collect();
-    for stack in stacks {
-        let Some(file) = files.get(&stack).filter(|file| has_changes(&file.doc, record, &stack)) else { continue };
-        let after = digest(&trimmed(&file.doc, record, &file.key));
-        if let Some(digests) = record.stacks.get_mut(&stack) {
-            digests.after = after;
-        }
-    }
-}
-
-/// Whether the record's step changes the state: which resources it lists, and which of them are given up or retained.
-fn has_changes(doc: &StateDoc, record: &RunRecord, stack: &str) -> bool {
-    // Before the first delete of the run, every state still shows what the key encrypts, which can be in a nested stack.
-    let is_unmarked = |id: &str| doc.row(id).is_some_and(|row| !Fate::recorded(&row).is_retained());
-    // What a request retains is written before the first delete, because the run can be stopped at any time.
-    let is_new_request = |id: &str| doc.row(id).is_some_and(|row| !Fate::recorded(&row).is_retained_by_request());
-    record.deleted_in(stack).any(|id| doc.contains(id))
-        || record.counts().deleted > 0 && record.retained_keys_in(stack).any(is_unmarked)
-        || record.retained_by_request_in(stack).any(is_new_request) && record.takes_effect()
-        || !record.given_up_in(stack).eq(doc.given_up().iter().map(String::as_str))
-}
-
 /// Writes every state as the run record describes it, and deletes the files of stacks that the record marks as removed.
 /// Repeating it changes nothing.
 pub async fn reconcile(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, files: &mut Files) -> Result<Vec<String>> {
@@ -163,14 +130,22 @@ impl OneState<'_> {
         if digest(&body) != self.digests.after {
             return Err(self.conflict("the run record does not match the state in the bucket"));
         }
-        let before_teardown = self.record.deployment.clone().or_else(|| file.before_teardown.clone());
-        let file = StateFile { before_teardown, ..file.clone() };
+        let mut file = file.clone();
+        let mut warnings = Vec::new();
+        if has_changes(&file.doc, self.record, stack) {
+            file.before_teardown = self.record.deployment.clone().or(file.before_teardown);
+            // cdkd imports a value from its index without a look at the state. This comes first, so that a repeated call does it, too.
+            if file.doc.may_export() {
+                warnings = Indexes::read(self.bucket, &self.key).await.remove_exports(self.bucket, &self.key, self.clock).await;
+            }
+        }
         let written = state_file::write_trimmed(self.bucket, self.clock, &file, body.clone()).await;
         let written = written.map_err(|error| error.run_error(&self.key.state()))?;
         let doc = StateDoc::parse_to_read(&body, Layout::Regional)?;
         let file = StateFile { layout: Layout::Regional, etag: written.etag, body, doc, ..file };
         files.remember(stack, file);
-        Ok(written.warnings)
+        warnings.extend(written.warnings);
+        Ok(warnings)
     }
 
     /// Writes a journal that records resources as it is after the record's step, and adds what is left of them to the state.
@@ -204,9 +179,11 @@ impl OneState<'_> {
         }
     }
 
-    /// Deletes the ledgers and the state, and then updates the stack's other files. Returns warnings.
+    /// Moves the retained nested stacks, deletes the ledgers and the state, and then updates the stack's other files. Returns warnings.
     async fn try_remove(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
+        // While the state exists, a later teardown can finish these moves.
+        let not_moved = detach::retained_in(bucket, clock, self.record, key).await?;
         // Most stacks have neither a journal nor exports. Reading that now saves time after the delete.
         let (warnings, has_journal, indexes) =
             join3(self.delete_state(files), state_file::may_have_journal(bucket, key), Indexes::read(bucket, key)).await;
@@ -217,7 +194,7 @@ impl OneState<'_> {
         // All at the same time: they do not depend on each other, and a repeated call does what is left.
         let (journal, exports, retained, marker) =
             join4(journal, indexes.remove_exports(bucket, key, clock), retained, marker).await;
-        Ok([warnings, journal, exports].concat().into_iter().chain(retained).chain(marker).collect())
+        Ok([not_moved, warnings, journal, exports].concat().into_iter().chain(retained).chain(marker).collect())
     }
 
     /// Deletes the ledgers and then the state, and returns warnings. Fails with `StateConflict` if someone else has changed it.

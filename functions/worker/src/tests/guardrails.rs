@@ -46,16 +46,16 @@ async fn a_stopped_run_still_finds_out_what_it_has_deleted() {
 async fn a_resource_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     for (accepted, mode, outcome) in [
         ("", TaskMode::Delete, TaskOutcome::Failed),
-        ("19", TaskMode::Delete, TaskOutcome::Deleted),
+        ("20", TaskMode::Delete, TaskOutcome::Deleted),
         ("", TaskMode::CheckExists, TaskOutcome::Deleted),
     ] {
         let mut fixture = configured("EBB_ACCEPT_SCHEMA_UP_TO", accepted);
         fixture.request.task.mode = mode.clone();
         let queue = json!({"resourceType": "AWS::SQS::Queue", "physicalId": "https://q/orders", "properties": {}});
-        let state = json!({"version": 19, "resources": {"Queue": queue}});
+        let state = json!({"version": 20, "resources": {"Queue": queue}});
         fixture.store.memory.raw_put(&fixture.request.run.key().state(), state.to_string());
         let result = fixture.delete().await;
         assert_eq!(result.outcome, outcome, "{accepted} {mode:?}");
-        assert_eq!(result.message.unwrap_or_default().contains("AcceptSchemaUpTo=19"), outcome == TaskOutcome::Failed);
+        assert_eq!(result.message.unwrap_or_default().contains("AcceptSchemaUpTo=20"), outcome == TaskOutcome::Failed);
     }
 }

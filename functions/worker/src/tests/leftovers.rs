@@ -47,7 +47,7 @@ async fn a_leftover_goes_only_if_aws_says_that_no_one_else_has_it() {
 
 #[tokio::test(start_paused = true)]
 async fn a_leftover_whose_row_has_a_newer_schema_goes_only_while_that_is_accepted() {
-    for (schemas, deletes) in [(Schemas::KNOWN, 0), (Schemas::up_to(19), 1)] {
+    for (schemas, deletes) in [(Schemas::KNOWN, 0), (Schemas::up_to(20), 1)] {
         let mut fixture = fixture();
         let (key, id) = (fixture.request.run.key(), "11111111-1111-1111-1111-111111111111");
         let entry = json!({
@@ -56,7 +56,7 @@ async fn a_leftover_whose_row_has_a_newer_schema_goes_only_while_that_is_accepte
         });
         let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
         let row = json!({"resourceType": "AWS::KMS::Key", "physicalId": id, "properties": {}});
-        let life = json!({"ebbRowsVersion": 2, "version": 19, "resources": {"Orders/Key": row}});
+        let life = json!({"ebbRowsVersion": 2, "version": 20, "resources": {"Orders/Key": row}});
         fixture.store.memory.raw_put(&key.leftovers(), json!({"version": 3, "entries": [entry]}).to_string());
         fixture.store.memory.raw_put(&key.saved_rows("r"), life.to_string());
         (fixture.request.task.id, fixture.request.task.resource_type) = (format!("Orders/{name}"), "AWS::KMS::Key".into());

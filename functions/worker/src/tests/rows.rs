@@ -90,7 +90,7 @@ async fn resources_that_ebb_needs_to_run_are_not_deleted() {
 /// The policy may have changed since the plan.
 #[tokio::test(start_paused = true)]
 async fn a_resource_that_is_retained_or_has_an_unknown_policy_is_not_deleted() {
-    for (policy, code) in [("Retain", "Retained"), ("RetainExceptOnCreate", "Retained"), ("Keep", "UnknownDeletionPolicy")] {
+    for (policy, code) in [("Retain", "Retained"), ("RetainExceptOnCreate", "Retained"), ("Keep", "Retained")] {
         let fixture = fixture();
         let mut recorded = row("AWS::SQS::Queue", "https://q/orders", json!({}));
         recorded["deletionPolicy"] = json!(policy);

@@ -77,7 +77,7 @@ impl Story {
         self.put_state(&key_of(consumer), state);
     }
 
-    fn state(&self, stack: &str) -> Value {
+    pub fn state(&self, stack: &str) -> Value {
         serde_json::from_slice(&self.sim.bucket.snapshot()[&key_of(stack).state()]).expect("a state")
     }
 

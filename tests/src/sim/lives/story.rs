@@ -156,6 +156,12 @@ impl Story {
         }
     }
 
+    /// cdkd deletes a state, and nothing in AWS.
+    pub fn remove_state(&mut self, stack: &str) {
+        self.tell(format!("the state of {stack} is removed"));
+        self.write_state(&key_of(stack), None);
+    }
+
     pub fn delete_by_hand(&mut self, part: &Part) {
         self.delete_id_by_hand(&part.id());
     }

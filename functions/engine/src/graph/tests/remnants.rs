@@ -97,7 +97,7 @@ fn an_old_copy_has_the_policy_of_its_replacement() {
         (json!({"updateReplacePolicy": "Snapshot"}), Policy::Snapshot),
         (json!({"updateReplacePolicy": "Delete", "finalSnapshotIdentifier": "last"}), Policy::Snapshot),
         (json!({"updateReplacePolicy": "Snapshot", "skipFinalSnapshot": true}), Policy::Delete),
-        (json!({"updateReplacePolicy": "Archive"}), Policy::Unknown("Archive".into())),
+        (json!({"updateReplacePolicy": "Archive"}), Policy::Retain),
     ] {
         let row = remnants(&state(json!({"supersededResources": [old("x", more.clone())]}))).remove(0);
         assert_eq!((row.policy(), row.remnant.unwrap().owes_snapshot), (policy.clone(), policy == Policy::Snapshot), "{more}");
@@ -155,7 +155,7 @@ fn what_something_else_may_own_is_only_named() {
     ] {
         assert_eq!(sorted(&with_journal(state(more), segments.clone())), [vec![], vec!["lost"]], "{segments}");
     }
-    let newer = Journal::parse(json!({"journalVersion": 2, "segments": [lost()]}).to_string().as_bytes()).unwrap();
+    let newer = Journal::parse(json!({"journalVersion": 3, "segments": [lost()]}).to_string().as_bytes()).unwrap();
     assert_eq!(sorted(&state(json!({})).with_journal(&newer)), [vec![], vec!["lost"]]);
 
     let mut replacement = created("Queue", "lost");

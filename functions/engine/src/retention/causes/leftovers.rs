@@ -209,7 +209,6 @@ fn causes_of(code: Code) -> &'static [Cause] {
         | Code::ResourceTimeout
         | Code::StateNotFound
         | Code::Unavailable
-        | Code::UnknownDeletionPolicy
         | Code::Unproven
         | Code::WorkerCrashed
         | Code::WorkerNotStarted

@@ -29,7 +29,8 @@ impl<'a> NamePatterns<'a> {
         if !self.is_named(&tree.stack) {
             return Some(Excluded::why(tree, ExclusionReason::NotNamed, "neither `stacks` lists it nor `names` matches it"));
         }
-        self.is_excluded(&tree.stack).then(|| Excluded::why(tree, ExclusionReason::Excluded, "`exclude` matches it"))
+        let is_excluded = self.is_excluded(&tree.stack) || tree.detached_from().is_some_and(|earlier| self.is_excluded(earlier));
+        is_excluded.then(|| Excluded::why(tree, ExclusionReason::Excluded, "`exclude` matches it"))
     }
 
     /// Says whether the names or `exclude` match the stack.

@@ -171,7 +171,8 @@ fn members(trees: &[Tree], locked: &[StackRef], select: &Select) -> Vec<Member> 
     for n in select.matching(trees) {
         // A nested stack that has outlived its root would hold the preview for good.
         if !nesting::is_nested(&trees[n].stack) {
-            let numbers = Numbers::in_name(&trees[n].stack);
+            // A retained nested stack still belongs to the preview of its parent.
+            let numbers = Numbers::in_name(trees[n].detached_from().map_or(&trees[n].stack, nesting::root_of));
             members.push(Member { stack: trees[n].stack_ref(), tree: Some(n), numbers, tag: preview_tag(&trees[n]) });
         }
     }

@@ -35,8 +35,8 @@ fn a_retained_resource_is_settled_in_the_first_record() {
 #[test]
 fn a_resource_without_a_valid_id_or_policy_is_settled_in_the_first_record() {
     for (fields, status, code) in [
-        (json!({"deletionPolicy": "Keep"}), Status::Failed, "UnknownDeletionPolicy"),
-        (json!({"deletionPolicy": null}), Status::Failed, "UnknownDeletionPolicy"),
+        (json!({"deletionPolicy": "Keep"}), Status::Retained, "Retained"),
+        (json!({"deletionPolicy": null}), Status::Retained, "Retained"),
         (json!({"physicalId": ""}), Status::Failed, "MalformedPhysicalId"),
         (json!({"physicalId": 7}), Status::Failed, "MalformedPhysicalId"),
         (json!({"physicalId": "***"}), Status::Skipped, "MaskedAddress"),

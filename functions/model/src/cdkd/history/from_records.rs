@@ -39,8 +39,7 @@ impl History {
                 continue;
             };
             let mut seen = self.seen.remove(&name).unwrap_or_else(|| Unrecorded::new(stack, row.clone()));
-            seen.is_retained = row.policy() == Policy::Retain
-                || state.policy_of(&row.logical_id, "updateReplacePolicy").as_deref() == Some("Retain");
+            seen.is_retained = row.policy() == Policy::Retain || state.retains_old_copies(&row.logical_id);
             if named.is_empty() && row.has_data() {
                 without_key.push((name.clone(), row.logical_id.clone()));
             }
@@ -96,8 +95,14 @@ impl History {
         }
     }
 
-    /// Adds what the finished operations of a rollback journal have made as candidates, unless a state records it today.
+    /// Adds what the finished operations of a rollback journal have made as candidates, and what its rollbacks have retained, unless
+    /// a state records it today.
     pub fn add_journal(&mut self, stack: &str, journal: &Journal) {
+        for (at, row) in journal.retained_copies() {
+            let Some(name) = self.unrecorded_name(&row) else { continue };
+            let copy = Unrecorded { last_seen: LastSeen::RolledBack, seen_at: at, ..Unrecorded::new(stack, row) };
+            self.seen.entry(name).or_insert(copy).is_retained = true;
+        }
         for (at, row) in journal.finished() {
             self.aliases.add(&row);
             self.named_keys.add_written_by(&row);

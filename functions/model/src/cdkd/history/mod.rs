@@ -11,9 +11,11 @@
 //! | old versions of the states | whole records, with their policies and keys |
 //! | the finished operations in a rollback journal | IDs and properties |
 //! | the `orphans` of a state, since cdkd 0.289.0 | the whole records of what rollbacks have retained |
+//! | `create-tokens.json` | the names of creates that a killed deployment has sent |
 
 mod earlier_keys;
 mod from_events;
+mod from_ledger;
 mod from_records;
 mod last_seen;
 mod log_rows;
@@ -68,6 +70,8 @@ pub struct Unrecorded {
     pub stack: String,
     /// It has only a type and IDs unless there is a `record_at`.
     pub row: Row,
+    /// For a create that has only begun: the name that cdkd has asked for.
+    pub wanted_name: Option<String>,
     /// Whether it is no candidate, and only tells of a log group.
     pub is_only_for_logs: bool,
     /// Whether the next deployment fails while it exists. The caller decides that, if it [is still wanted](Self::is_still_wanted).
@@ -106,6 +110,7 @@ impl Unrecorded {
         Unrecorded {
             stack: stack.to_owned(),
             row,
+            wanted_name: None,
             is_only_for_logs: false,
             takes_name: false,
             was_deployed: false,
@@ -196,8 +201,8 @@ fn is_in_aws(row: &Row) -> bool {
 /// A stack, which can be a nested one, and a logical ID.
 type Place = (String, String);
 
-/// One life of a stack and its nested stacks. Add the old versions of each state from the oldest on, then the journals, and then
-/// the orphans of today's states.
+/// One life of a stack and its nested stacks. Add the old versions of each state from the oldest on, then the journals, the
+/// orphans of today's states, and the ledgers.
 #[derive(Default)]
 pub struct History {
     recorded: BTreeSet<Name>,
@@ -205,6 +210,8 @@ pub struct History {
     recorded_identities: std::collections::HashSet<Identity>,
     seen: BTreeMap<Name, Unrecorded>,
     begun: BTreeMap<Place, Unrecorded>,
+    /// The creates whose IDs only a ledger has.
+    sent: Vec<Unrecorded>,
     endings: Vec<Ending>,
     /// The data stores of today's states.
     recorded_data: Vec<Row>,
@@ -244,9 +251,8 @@ impl History {
         history.creates = Creates::among(runs);
         // An event has no policy, so that of the replacement stands in until an old version tells.
         for seen in history.seen.values_mut() {
-            let policy =
-                states.get(seen.stack.as_str()).and_then(|state| state.policy_of(&seen.row.logical_id, "updateReplacePolicy"));
-            seen.is_retained = policy.as_deref() == Some("Retain");
+            let state = states.get(seen.stack.as_str());
+            seen.is_retained = state.is_some_and(|state| state.retains_old_copies(&seen.row.logical_id));
         }
         // cdkd writes its events every two seconds, so the state can know more.
         history.begun.retain(|place, _| !places.contains(place));
@@ -349,6 +355,7 @@ impl History {
                 candidates.push(seen);
             }
         }
+        candidates.extend(self.sent);
         candidates.extend(self.begun.into_values());
         candidates.sort_by_key(|seen| !is_store(&seen.row.resource_type));
         for writer in self.log_rows.into_rows() {

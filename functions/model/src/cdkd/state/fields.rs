@@ -1,5 +1,6 @@
 //! The fields of a state that Ebb knows. cdkd adds fields without a new schema version, and some of them decide what a teardown has
-//! to do. So a run names those that are not listed here. Add a name only when Ebb does what the field asks of a teardown.
+//! to do. So a run's output names those that are not listed here, and `make interop` fails at them. Add a name only when Ebb does
+//! what the field asks of a teardown.
 
 use std::collections::BTreeSet;
 
@@ -13,29 +14,36 @@ use crate::text;
 
 #[rustfmt::skip]
 const OF_STACK: &[&str] = &[
-    "conditionVerdicts", "exportNames", "imports", "lastModified", "minReaderVersion", "nestedSsmNamesChecked", "nestedStackTags",
-    "orphans", "outputReads", "outputReferenceProvenance", "outputs", "parentLogicalId", "parentRegion", "parentStack",
-    "pendingMovesOut", "region", "resources", "retiredNameGenerations", "signalReceiverStackId", "skippedOutputs",
-    "stackIdFromInstance", "stackInstanceId", "stackName", "supersededResources", "terminationProtection", "version",
+    "conditionVerdicts", "destroyUnsettled", "detachedFrom", "detachingTo", "exportNames", "imports", "lastModified",
+    "migratedStackId", "migratedStackName", "minReaderVersion", "nestedSsmNamesChecked", "nestedStackTags", "orphans",
+    "outputReads", "outputReferenceProvenance", "outputs", "parentLogicalId", "parentRegion", "parentStack", "pendingMovesOut",
+    "region", "resources", "retiredNameGenerations", "signalReceiverStackId", "skippedOutputs", "stackIdFromInstance",
+    "stackInstanceId", "stackName", "supersededJournalSegments", "supersededResources", "terminationProtection", "version",
 ];
 #[rustfmt::skip]
 const OF_RESOURCE: &[&str] = &[
-    "acceptedCreateOnlyDrops", "attributes", "attributesReadAfterApply", "constructPath", "deletionPolicy", "dependencies",
-    "maskedPropertyFingerprints", "maskedPropertyInputFingerprints", "maskedPropertyReferenceFingerprints", "metadata",
-    "nameGeneration", "nameGenerationHigh", "noEchoAttributeNames", "noEchoExactEchoLeaves", "noEchoLeaves", "noEchoValueMacs",
-    "observedBaselineRefusalReason", "observedBaselineRefused", "observedMaskedLeaves", "observedProperties", "physicalId",
-    "properties", "provisionedBy", "referenceProvenance", "resourceType", "secretNamedAttributes", "typedPayloadLeaves",
-    "unsettledItems", "unsettledProperties", "updateReplacePolicy",
+    "acceptedCreateOnlyDrops", "acceptedRemovedKeys", "attributes", "attributesReadAfterApply", "awsReadRecordedKeys",
+    "ccReadModelOmittedKeys", "ccRemovalShownKeys", "ccUnsetKeysAtCapture", "constructPath", "customResourceStackId",
+    "deletionPolicy", "dependencies", "derivedSecretLeaves", "lateReadPathsUnsetAtCapture", "maskedPropertyFingerprints",
+    "maskedPropertyInputFingerprints", "maskedPropertyReferenceFingerprints", "maskedPropertySpelledFingerprints", "metadata",
+    "nameGeneration", "nameGenerationHigh", "nestedOutputDigests", "noEchoAttributeNames", "noEchoExactEchoLeaves",
+    "noEchoLeaves", "noEchoValueMacs", "observedBaselineRefusalReason", "observedBaselineRefused", "observedCaptureMissed",
+    "observedMaskedLeaves", "observedProperties", "physicalId", "properties", "provenDefinitionHash", "provisionedBy",
+    "referenceProvenance", "resourceType", "sameContentVersions", "sdkRemovalShownKeys", "secretNamedAttributes",
+    "sentUnshownKeys", "typedPayloadLeaves", "undeclaredWrittenKeys", "unreadKeysAtCapture", "unsettledItems",
+    "unsettledProperties", "unsettledReplacedKeys", "updateReplacePolicy", "wholeReferenceOutputs",
 ];
 #[rustfmt::skip]
 const OF_SUPERSEDED: &[&str] = &[
-    "ebbDoubtful", "finalSnapshotIdentifier", "forceDataDelete", "heldForConsumers", "identity", "logicalId", "skipFinalSnapshot",
-    "state", "supersededAt", "updateReplacePolicy",
+    "ebbDoubtful", "finalSnapshotIdentifier", "forceDataDelete", "heldForConsumers", "heldForCredentialReaders", "identity",
+    "logicalId", "skipFinalSnapshot", "state", "supersededAt", "updateReplacePolicy",
 ];
 const OF_ORPHAN: &[&str] = &["logicalId", "orphanedAt", "state"];
 /// The fields that Ebb itself writes begin with this.
 const OWN: &str = "ebb";
 const MAX_NAMED: usize = 20;
+/// The longest name of a field, in bytes.
+const MAX_NAME: usize = 100;
 
 /// A field that Ebb does not know.
 pub(super) struct UnknownField<'a> {
@@ -53,28 +61,49 @@ pub(super) struct ResourceFields {
     pub(super) resource_type: String,
 }
 
-/// The warning for the states of one run, if they have a schema or fields that Ebb does not know. It has the names of the fields, and
-/// no values.
-pub fn warn_of_unknown_fields<'a>(states: impl IntoIterator<Item = &'a StateDoc>) -> Option<String> {
-    let (mut unknown, mut newest) = (BTreeSet::new(), None);
-    for state in states {
-        unknown.extend(state.unknown_fields().into_iter().map(|field| format!("{}{}", field.place, field.name)));
-        newest = newest.max(state.newer_schema().map(|schema| schema.version));
+/// What Ebb does not know about the states of one run.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct UnknownInStates {
+    /// The first names of unknown fields, such as `resources.*.keepUntil`. They are display-safe, and have no values.
+    pub fields: Vec<String>,
+    /// A new schema can ask something of a teardown, so it gets a warning. cdkd adds fields in any release, so these alone get none.
+    pub warning: Option<String>,
+}
+
+impl UnknownInStates {
+    pub fn find<'a>(states: impl IntoIterator<Item = &'a StateDoc>) -> UnknownInStates {
+        let mut fields = BTreeSet::new();
+        let mut newest = None;
+        for state in states {
+            fields.extend(state.unknown_field_names());
+            newest = newest.max(state.newer_schema().map(|schema| schema.version));
+        }
+        let quoted = Vec::from_iter(fields.iter().map(|field| name(field)));
+        let ignored = match quoted.is_empty() {
+            true => "It knows all fields of the state".to_owned(),
+            false => format!("It ignores these fields: {}", text::first(&quoted, MAX_NAMED, ", ")),
+        };
+        let warning = newest.map(|version| {
+            format!("Ebb does not know cdkd's schema {version}, and continues because the parameter AcceptSchemaUpTo accepts it. {ignored}")
+        });
+        UnknownInStates { fields: fields.into_iter().take(MAX_NAMED).collect(), warning }
     }
-    let names: Vec<String> = unknown.iter().map(|field| name(field)).collect();
-    let names = (!names.is_empty()).then(|| text::first(&names, MAX_NAMED, ", "));
-    let Some(version) = newest else {
-        let advice = "If a newer cdkd wrote them, upgrade Ebb: they may ask for something that Ebb does not do";
-        return names.map(|names| format!("the state has fields that Ebb does not know: {names}. {advice}"));
-    };
-    let fields =
-        names.map_or_else(|| "It knows all fields of the state".to_owned(), |names| format!("It ignores these fields: {names}"));
-    Some(format!(
-        "Ebb does not know cdkd's schema {version}, and continues because the parameter AcceptSchemaUpTo accepts it. {fields}"
-    ))
+}
+
+/// Tells a person of unknown `fields`, or returns `None` if there are none.
+pub fn note_of_unknown_fields(fields: &[String]) -> Option<String> {
+    if fields.is_empty() {
+        return None;
+    }
+    Some(format!("Ebb ignores these fields of cdkd's state, which it does not know: {}", text::first(fields, MAX_NAMED, ", ")))
 }
 
 impl StateDoc {
+    /// Returns the names of the fields that Ebb does not know, each with its place.
+    pub fn unknown_field_names(&self) -> BTreeSet<String> {
+        self.unknown_fields().iter().map(|field| text::brief(&format!("{}{}", field.place, field.name), MAX_NAME)).collect()
+    }
+
     /// Says whether the state has an unknown field with `protect` or `retain` in its name.
     /// Every new cdkd adds fields, so only these names refuse a stack. A field that is switched off or empty asks for nothing.
     pub(crate) fn has_unknown_protection(&self) -> bool {
@@ -142,10 +171,11 @@ mod tests {
             "supersededResources": [{"logicalId": "A", "owed": "hunter2", "state": row}],
         });
         let state = doc(&state.to_string(), Layout::Regional);
-        let warning = warn_of_unknown_fields([&state, &state]).unwrap();
+        let unknown = UnknownInStates::find([&state, &state]);
         let names =
-            "`pendingHooks`, `resources.*.keepUntil`, `supersededResources.*.owed`, `supersededResources.*.state.keepUntil`";
-        assert!(warning.starts_with(&format!("the state has fields that Ebb does not know: {names}. ")), "{warning}");
+            ["pendingHooks", "resources.*.keepUntil", "supersededResources.*.owed", "supersededResources.*.state.keepUntil"];
+        assert_eq!(unknown.fields, names);
+        assert_eq!(unknown.warning, None);
     }
 
     /// No cdkd has these fields yet.
@@ -169,14 +199,14 @@ mod tests {
     fn the_fields_for_stack_tags_and_held_copies_are_known() {
         let old = json!({"logicalId": "A", "heldForConsumers": true, "state": {"resourceType": "T", "physicalId": "p"}});
         let state = json!({"resources": {}, "nestedStackTags": {"Child": {"team": "a"}}, "supersededResources": [old]});
-        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+        assert_eq!(doc(&state.to_string(), Layout::Regional).unknown_field_names(), BTreeSet::new());
     }
 
     #[test]
-    fn a_state_with_known_fields_has_no_warning() {
+    fn the_fields_of_ebb_are_known() {
         let row = json!({"resourceType": "T", "properties": {}, "constructPath": "S/A", "ebbRetainedByRequest": true});
         let state = json!({"version": 16, "resources": {"A": row}, "stackInstanceId": "i", "stackIdFromInstance": true});
-        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+        assert_eq!(doc(&state.to_string(), Layout::Regional).unknown_field_names(), BTreeSet::new());
     }
 
     /// Only `cdkd deploy` and `cdkd drift` read them.
@@ -185,6 +215,6 @@ mod tests {
         let row =
             json!({"resourceType": "T", "properties": {}, "observedMaskedLeaves": [["Key"]], "attributesReadAfterApply": "ab"});
         let state = json!({"resources": {"A": row}});
-        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+        assert_eq!(doc(&state.to_string(), Layout::Regional).unknown_field_names(), BTreeSet::new());
     }
 }

@@ -2,9 +2,11 @@
 //! Unknown fields, the order of keys and the text of numbers stay the same.
 
 mod defects;
+pub mod detached;
 pub mod events;
 pub mod exports_index;
 mod fields;
+pub mod ledger;
 mod location;
 mod parse;
 pub mod record_set_group;
@@ -20,6 +22,7 @@ mod typed_leaves;
 mod unknown_parts;
 mod unparsed;
 mod unresolved;
+mod unsettled;
 mod version;
 pub mod wait_signals;
 
@@ -36,7 +39,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-pub use fields::warn_of_unknown_fields;
+pub use fields::{UnknownInStates, note_of_unknown_fields};
 use indexmap::IndexMap;
 pub use location::Location;
 pub use parse::{MAX_DEPTH, imports_of, peek_region};

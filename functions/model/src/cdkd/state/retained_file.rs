@@ -61,6 +61,10 @@ impl RetainedFile {
         self.resources.iter().filter(|old| is_entry_of(old, resource_type, physical_id)).cloned().collect()
     }
 
+    pub fn entries(&self) -> Vec<&Value> {
+        self.resources.iter().collect()
+    }
+
     /// When the resource was last retained.
     pub fn retained_at(&self, resource_type: &str, physical_id: &str) -> Option<Millis> {
         self.entries_of(resource_type, physical_id).iter().filter_map(|found| found["keptAt"].as_u64()).max()

@@ -38,6 +38,8 @@ pub struct Row {
     pub may_be_imported: bool,
     /// For a custom resource: the properties that its handler did not get as texts. Older releases of cdkd do not record them.
     pub typed_leaves: Option<TypedLeaves>,
+    /// For a custom resource: the `StackId` with which cdkd has created it. cdkd records it since 0.375.0.
+    pub handler_stack_id: Option<String>,
     /// Where it is by its own ARNs and URLs, apart from the physical id.
     pub locations: Vec<Location>,
     /// For a data store: the KMS keys in its `observedProperties`, as they are written there.
@@ -51,12 +53,23 @@ pub struct Row {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Policy {
     Delete,
-    /// Make no call. The state records it until everything else is deleted.
+    /// Make no call. The state records it until everything else is deleted. A policy that Ebb cannot read counts as this one.
     Retain,
     /// Take a final snapshot, then delete it.
     Snapshot,
-    /// An unknown policy (display-safe). The resource fails, because Ebb does not guess.
-    Unknown(String),
+}
+
+impl Policy {
+    /// Reads a recorded policy, or returns `None` if it is none of CloudFormation's. For example, a cdkd before 0.389.0 records an
+    /// `Fn::If` as the template has it, without its value.
+    fn parse(recorded: &Value) -> Option<Policy> {
+        match recorded.as_str()? {
+            "Delete" => Some(Policy::Delete),
+            "Retain" | "RetainExceptOnCreate" => Some(Policy::Retain),
+            "Snapshot" => Some(Policy::Snapshot),
+            _ => None,
+        }
+    }
 }
 
 /// Why a provider cannot address a resource. The state keeps it.
@@ -114,6 +127,7 @@ fn from_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>)
     Ok(Row {
         locations: location::locations_in_members(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
         typed_leaves: get("typedPayloadLeaves").and_then(|raw| TypedLeaves::parse(raw.get())),
+        handler_stack_id: string("customResourceStackId").filter(|id| !id.is_empty()),
         observed_keys: kms::observed_keys(&resource_type, get("observedProperties")),
         observed_secrets: secrets::observed(get("observedProperties")),
         logical_id: logical_id.to_owned(),
@@ -180,14 +194,13 @@ impl Row {
             None if self.snapshots_by_default() => Policy::Snapshot,
             None if ebb_catalog::is_retained_by_default(&self.resource_type) => Policy::Retain,
             None => Policy::Delete,
-            Some(Value::String(policy)) => match policy.as_str() {
-                "Delete" => Policy::Delete,
-                "Retain" | "RetainExceptOnCreate" => Policy::Retain,
-                "Snapshot" => Policy::Snapshot,
-                other => Policy::Unknown(text::brief(other, 64)),
-            },
-            Some(other) => Policy::Unknown(text::kind(&other.to_string()).to_owned()),
+            Some(recorded) => Policy::parse(recorded).unwrap_or(Policy::Retain),
         }
+    }
+
+    /// Says whether it counts as `Retain` only because Ebb cannot read its policy.
+    pub fn has_unreadable_policy(&self) -> bool {
+        self.deletion_policy.as_ref().is_some_and(|recorded| Policy::parse(recorded).is_none())
     }
 
     /// Says whether the resource gets a final snapshot if it has no policy.
@@ -221,6 +234,7 @@ impl Row {
             attributes: self.attributes.clone(),
             provisioned_by: self.provisioned_by,
             typed_leaves: self.typed_leaves.clone(),
+            handler_stack_id: self.handler_stack_id.clone(),
             locations: self.locations.clone(),
             observed_secrets: self.observed_secrets.clone(),
             remnant: self.remnant.clone(),
@@ -285,6 +299,7 @@ pub fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row
         retained_by_request: false,
         construct_path: None,
         typed_leaves: None,
+        handler_stack_id: None,
         observed_secrets: Vec::new(),
         locations: Vec::new(),
         observed_keys: Vec::new(),

@@ -83,6 +83,16 @@ impl StateDoc {
         indent_parts(&object(top))
     }
 
+    /// Returns the state with the members `set` at its top, and without those in `removed` that are not set. All else stays as it is.
+    pub fn rewritten(&self, set: &[(&str, Value)], removed: &[&str]) -> Vec<u8> {
+        let mut top: IndexMap<&str, Vec<Cow<'_, str>>> =
+            self.top.iter().map(|(name, value)| (name.as_str(), vec![value.get().into()])).collect();
+        top.retain(|name, _| !removed.contains(name));
+        top.extend(set.iter().map(|(name, value)| (*name, vec![value.to_string().into()])));
+        top.insert("resources", object(self.resources.iter().map(|(id, row)| (id.as_str(), vec![row.get().into()]))));
+        indent_parts(&object(top.into_iter()))
+    }
+
     /// The new value of [`RETIRED`]. With it, a later deployment asks for another name, because AWS can keep the old one blocked. A
     /// stack without an instance id has no such names.
     fn retired_names(&self, deleted: &BTreeSet<&str>) -> Option<String> {

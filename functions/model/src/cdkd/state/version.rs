@@ -9,7 +9,7 @@ use super::{Members, StateDoc};
 use crate::cdkd::destroy::ONE_STACK;
 use crate::{Refusal, Result, RunError, RunResult, text};
 
-pub(crate) const NEWEST_VERSION: u64 = 18;
+pub(crate) const NEWEST_VERSION: u64 = 19;
 /// The schema of cdkd 0.302.0, which has brought the `stackInstanceId`.
 const WITH_INSTANCE_ID: u64 = 13;
 /// cdkd records `terminationProtection` since 0.303.0. It writes the schema before this one since 0.302.0.

@@ -65,6 +65,11 @@ pub trait Inventory: Send + Sync {
     /// The name of another stack whose state records the resource.
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError>;
 
+    /// Returns the name of a stack whose `retained.json` lists the resource.
+    async fn retaining_stack(&self, _identity: &Identity) -> Result<Option<String>, DeleteError> {
+        Ok(None)
+    }
+
     /// Whether `DenyTypes` or a protect tag covers a resource of this type with these tags.
     fn is_guarded(&self, resource_type: &str, tags: &[(String, String)]) -> bool;
 }

@@ -147,6 +147,7 @@ mod tests {
             provisioned_by: Default::default(),
             snapshot: false,
             typed_leaves: None,
+            handler_stack_id: None,
             observed_secrets: Vec::new(),
             locations: Vec::new(),
             remnant: None,

@@ -1,5 +1,6 @@
 //! The notifications of a bucket in which another stack has entries, too. CDK's handler would remove those as well: it knows its
-//! own entries by the `StackId`, which cdkd makes of the logical ID alone. So Ebb removes the recorded entries itself.
+//! own entries by the `StackId`, which a cdkd before 0.375.0 makes of the logical ID alone, and in the stack that owns the bucket it
+//! removes all. So Ebb removes the recorded entries itself.
 
 use std::collections::BTreeSet;
 

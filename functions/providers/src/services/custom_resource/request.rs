@@ -22,8 +22,12 @@ pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str
     })
 }
 
-/// Makes up the event's `StackId`, in the same form as in cdkd's Create and Update events, because handlers compare it.
+/// Returns the `StackId` that the handler got with cdkd's Create event, because handlers find their own work by it. A cdkd that
+/// records none has made it of the logical ID.
 fn stack_id(r: &Resource, run: &Run) -> String {
+    if let Some(recorded) = &r.handler_stack_id {
+        return recorded.clone();
+    }
     let partition = ExecutionArn::parse(&run.execution).map_or("aws", |arn| arn.partition);
     let account = if run.account.is_empty() { "000000000000" } else { run.account.as_str() };
     format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.template_id())

@@ -1,7 +1,10 @@
 //! Users. Ebb first removes every membership, policy, password, key, device and certificate, because each of them blocks the
 //! delete.
 
+use ebb_model::provider::blockers::Identity;
+
 use super::{deleted, name, recorded_name};
+use crate::blockers::holders::departs;
 use crate::prelude::*;
 
 /// Removes the user's memberships, policies, credentials and boundary, and then deletes it.
@@ -18,6 +21,30 @@ pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.remove(iam.delete_user_permissions_boundary().user_name(user).send()).await?;
     cx.fence.check().await?;
     deleted(iam.delete_user().user_name(user).send().await, attachments)
+}
+
+/// The user's access keys that a stack has retained, or that another stack records. They would be deleted with the user. cdkd spares
+/// the same keys: <https://github.com/go-to-k/cdkd/blob/v0.390.2/src/deployment/stack-access-keys.ts>
+pub(crate) async fn keys_that_stay<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    const ACCESS_KEY: &str = "AWS::IAM::AccessKey";
+    let listing = cx.aws.iam().list_access_keys().user_name(recorded_name(r)?);
+    let keys = listing.into_paginator().items().send().try_collect().await?;
+    let mut found = Vec::new();
+    for id in keys.iter().filter_map(|key| key.access_key_id()) {
+        if departs(ACCESS_KEY, id, cx).await? {
+            continue;
+        }
+        let key = Identity { resource_type: ACCESS_KEY.to_owned(), physical_id: id.to_owned() };
+        let why = if let Some(stack) = cx.inventory.retaining_stack(&key).await? {
+            format!("the stack {stack} has retained its access key {id}")
+        } else if let Some(stack) = cx.inventory.other_stack(&key).await? {
+            format!("the stack {stack} records its access key {id}")
+        } else {
+            continue;
+        };
+        found.push(FoundBlocker::new(Class::Relying, format!("the access key {id}")).explained(why));
+    }
+    Ok(found)
 }
 
 /// Removes the user's memberships and policies, and returns their names for people.

@@ -13,7 +13,7 @@ use ebb_model::provider::progress::Protection;
 use ebb_model::provider::response_keys;
 use ebb_model::text::digest;
 use ebb_model::{Code, Layout, StackKey, StateDoc};
-use ebb_store::record::reconcile::trimmed;
+use ebb_store::record::next_state::trimmed;
 use ebb_testing::records::{SECRET, T, record, resource};
 use serde_json::{Value, json};
 

@@ -4,7 +4,6 @@ use ebb_engine::StateSummary;
 use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::leftovers::{Entry, WhyEntryStays};
 use ebb_engine::neighbours::Need;
-use ebb_model::id::nesting;
 use ebb_model::{Bucket, Code, Run};
 use ebb_store::IndexedState;
 use ebb_store::cdkd::prefixes::AllStates;
@@ -26,7 +25,7 @@ pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut Neighbou
             }
             choice.listed.adopted.insert(id.clone());
         }
-        if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {
+        if entry.nested_stack().is_some_and(|stack| !states.has_stack(&run.key().sibling(&stack))) {
             choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, "its state does not exist any more"));
         }
         if let Some(why) = entry.why_left_for_others()
@@ -46,7 +45,7 @@ pub(super) async fn unlist_repeated_creates(bucket: &dyn Bucket, run: &Run, choi
     let begun = choice.listed.entries.iter().filter(|(_, entry)| entry.is_begun_create() && entry.facts.needs.is_empty());
     for (id, entry) in begun {
         let (stack, logical_id) = entry.origin();
-        if is_deployed(run, stack, states)
+        if states.has_stack(&run.key().sibling(stack))
             && let Ok(Some(state)) = state_file::read_only(bucket, &run.key().sibling(stack)).await
             && state.contains(logical_id)
         {
@@ -61,14 +60,6 @@ pub(super) async fn unlist_repeated_creates(bucket: &dyn Bucket, run: &Run, choi
 fn is_life_over(run: &Run, entry: &Entry, states: &AllStates) -> bool {
     let mut origin_states = states_in_same_place(run, states).filter(|state| state.listed.stack == entry.origin().0);
     origin_states.all(|state| state.summary().and_then(StateSummary::deployed_at).is_some_and(|at| at > entry.left_at))
-}
-
-/// Whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too.
-fn is_deployed(run: &Run, stack: &str, states: &AllStates) -> bool {
-    let inside = nesting::start_of_nested(stack);
-    let folders = [format!("{}/{stack}/{}/", run.prefix, run.region), format!("{}/{inside}", run.prefix)];
-    let has_journal = states.journals.iter().any(|key| folders.iter().any(|folder| key.starts_with(folder.as_str())));
-    has_journal || states_in_same_place(run, states).any(|state| nesting::is_within(&state.listed.stack, stack))
 }
 
 /// The states under the prefix of the run that may be of its region.

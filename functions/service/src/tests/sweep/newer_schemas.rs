@@ -9,13 +9,13 @@ use crate::testing::Fixture;
 async fn the_stored_index_does_not_remember_whether_a_schema_was_accepted() {
     let mut fixture = Fixture::new();
     for n in 0..12 {
-        let mut state = json!({"version": 19, "region": "us-east-1", "resources": {}});
+        let mut state = json!({"version": 20, "region": "us-east-1", "resources": {}});
         if n % 2 == 0 {
             state["minReaderVersion"] = json!(17);
         }
         fixture.put(&format!("cdkd/Preview-{n}/us-east-1/state.json"), &state.to_string());
     }
-    for (accepted, chosen) in [("", 0), ("19", 12), ("", 0)] {
+    for (accepted, chosen) in [("", 0), ("20", 12), ("", 0)] {
         fixture.restart(&[("EBB_ACCEPT_SCHEMA_UP_TO", accepted)]);
         let sweep = read(&fixture, request(json!({"names": ["*"]}))).await.sweep.unwrap();
         let selected = select(&fixture, &sweep, 0).await;

@@ -16,7 +16,8 @@ pub use earlier_uses::{OtherHistories, OtherStack};
 use ebb_engine::leftovers::Candidate;
 use ebb_engine::orphans::Records;
 use ebb_model::cdkd::history::{RecordAt, records_in_journal, records_in_version};
-use ebb_model::cdkd::state::Journal;
+use ebb_model::cdkd::state::ledger::SentCreate;
+use ebb_model::cdkd::state::{Journal, ledger};
 use ebb_model::{Bucket, BucketError, BucketErrorKind, Result, Row, StackKey, StateDoc};
 pub use events::Events;
 pub(crate) use pushes::KnownRuns;
@@ -46,6 +47,13 @@ impl Gaps {
             answer => answer,
         }
     }
+}
+
+/// Reads the creates in the ledger of the stack `key`. A teardown that may not read the ledger fails before it deletes the state, so
+/// that is no gap here.
+pub async fn sent_creates(bucket: &dyn Bucket, key: &StackKey) -> Result<Vec<SentCreate>, BucketError> {
+    let object = Gaps::default().unless_withheld(bucket.get(&key.create_tokens()).await, "")?;
+    Ok(object.map(|object| ledger::sent_creates(&object.body)).unwrap_or_default())
 }
 
 /// Reads the records of these candidates of the stack `key` again. One that has gone since counts as an ID without a record.

@@ -4,10 +4,10 @@ use serde_json::{Value, json};
 
 use super::{Origin, Proof, Remnant, remnant_id, text_of};
 use crate::cdkd::id_case::{folded, is_same_id};
-use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
+use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc, bare_row};
 use crate::id::nesting;
 
-const NEWEST_VERSION: u64 = 1;
+const NEWEST_VERSION: u64 = 2;
 /// The first version of a state that can name its parent.
 const FIRST_WITH_PARENTS: u64 = 6;
 const MARK: &str = "@failed-";
@@ -116,6 +116,25 @@ impl Journal {
 
     pub fn has_finished_creates(&self) -> bool {
         !self.finished().is_empty()
+    }
+
+    /// Says whether any operation has failed. Its resource may then be in no state.
+    pub fn has_failed_operations(&self) -> bool {
+        self.segments().iter().any(|segment| !list(&segment[FAILED]).is_empty())
+    }
+
+    /// Returns the type and the IDs of the copies that a rollback has retained, each with the time of the segment that names it. Only
+    /// version 2 has them.
+    pub(crate) fn retained_copies(&self) -> Vec<(crate::Millis, Row)> {
+        let mut copies = Vec::new();
+        for segment in self.segments() {
+            for copy in list(&segment["leftLiveCopies"]).iter().filter(|copy| !text_of(copy, "physicalId").is_empty()) {
+                let mut row = bare_row(text_of(copy, "logicalId"), text_of(copy, "resourceType"), text_of(copy, "physicalId"));
+                row.provisioned_by = serde_json::from_value(copy["provisionedBy"].clone()).unwrap_or_default();
+                copies.push((segment["timestamp"].as_u64().unwrap_or(0), row));
+            }
+        }
+        copies
     }
 
     /// Whether a failed create has made a resource or still may, also if a newer cdkd has recorded that.
@@ -324,7 +343,9 @@ fn row_of(operation: &Value, segment: &Value) -> Option<Row> {
             return None;
         }
         (resource["resourceType"], resource["physicalId"]) = (json!(resource_type), operation["physicalId"].clone());
-        resource["provisionedBy"] = operation["provisionedBy"].clone();
+        for member in ["provisionedBy", "customResourceStackId", "typedPayloadLeaves"] {
+            resource[member] = operation[member].clone();
+        }
         match operation.get("deletionPolicy") {
             Some(policy) if policy == "RetainExceptOnCreate" => resource["deletionPolicy"] = json!("Delete"),
             Some(policy) => resource["deletionPolicy"] = policy.clone(),

@@ -166,9 +166,11 @@ impl StateDoc {
         json::items(&self.member("orphans").unwrap_or_default()).iter().filter_map(row).collect()
     }
 
-    /// `deletionPolicy` or `updateReplacePolicy` of a resource; empty if it has none. `None` if the state lacks the resource.
-    pub(crate) fn policy_of(&self, logical_id: &str, policy: &str) -> Option<String> {
-        Some(json::member(self.resources.get(logical_id)?.get().as_bytes(), policy).unwrap_or_default())
+    /// Says whether a deployment that replaces this resource may retain the old copy, by its `UpdateReplacePolicy`.
+    pub(crate) fn retains_old_copies(&self, logical_id: &str) -> bool {
+        let Some(record) = self.resources.get(logical_id) else { return false };
+        let policy: Option<Value> = json::member(record.get().as_bytes(), "updateReplacePolicy");
+        policy.is_some_and(|policy| policy != "Delete" && policy != "Snapshot")
     }
 
     /// Adds the row to the remnants, unless it is a nested stack or the state already has its ID.

@@ -39,7 +39,7 @@ fn every_sample_is_valid() {
 
 #[test]
 fn only_known_schema_versions_are_accepted() {
-    for version in 1..=18 {
+    for version in 1..=19 {
         assert_eq!(changed(samples::NETWORK, |s| s["version"] = json!(version)).version, Some(version));
     }
     assert_eq!(changed(samples::NETWORK, |s| remove(s, "", "version")).version, None);
@@ -57,7 +57,7 @@ fn only_known_schema_versions_are_accepted() {
     ] {
         let run_error = run_error(&edit(samples::NETWORK, |s| s["version"] = version));
         assert_eq!(run_error.run_result, RunResult::UnsupportedVersion);
-        let start = format!("Unsupported state schema version: {shown}. Known are the whole numbers 1 to 18; upgrade");
+        let start = format!("Unsupported state schema version: {shown}. Known are the whole numbers 1 to 19; upgrade");
         assert!(run_error.message.starts_with(&start), "{run_error}");
     }
 }
@@ -245,9 +245,9 @@ fn the_effective_deletion_policy_of_each_resource() {
     let with = |id: &str, policy: Value| {
         changed(samples::POLICIES, |s| s["resources"][id]["deletionPolicy"] = policy).row(id).unwrap().policy()
     };
-    assert_eq!(with("SessionTable71", json!("delete")), Policy::Unknown("delete".into()));
-    assert_eq!(with("SessionTable71", json!(null)), Policy::Unknown("null".into()));
-    assert_eq!(with("SessionTable71", json!({"a": SECRET})), Policy::Unknown("an object".into()));
+    assert_eq!(with("SessionTable71", json!("delete")), Policy::Retain);
+    assert_eq!(with("SessionTable71", json!(null)), Policy::Retain);
+    assert_eq!(with("SessionTable71", json!({"a": SECRET})), Policy::Retain);
     assert_eq!(with("ReportCluster4E", json!("Delete")), Policy::Delete);
 
     let key = StackKey::new("cdkd", "LedgerData", "eu-central-1");

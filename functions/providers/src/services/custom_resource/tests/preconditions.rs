@@ -150,6 +150,22 @@ async fn the_request_has_the_form_of_cloudformations_delete_event() {
     assert_eq!(body, expected);
 }
 
+/// CDK's handler of bucket notifications removes only the entries that begin with this ID.
+#[tokio::test]
+async fn the_handler_gets_the_stack_id_that_cdkd_has_recorded() {
+    let state = ebb_testing::RealBucket::read("bucket-notification").state("Hook-pr-1");
+    let doc = ebb_model::StateDoc::parse(state.to_string().as_bytes(), ebb_model::Layout::Regional).unwrap();
+    let row = doc.rows().find(|row| row.resource_type == "Custom::S3BucketNotifications").unwrap();
+    let recorded = row.to_resource(&ebb_model::StackKey::new("cdkd", "Hook-pr-1", "us-east-1"), false).unwrap();
+    let script = returns(r#"{"Status":"SUCCESS"}"#);
+    let mut custom = with_function();
+    custom.bench.resource.handler_stack_id = recorded.handler_stack_id;
+    custom.delete(&script).await.unwrap();
+    let seen = script.seen();
+    let body: Value = serde_json::from_str(&seen[1][seen[1].find('{').unwrap()..]).unwrap();
+    assert_eq!(body["StackId"], state["resources"][&row.logical_id]["customResourceStackId"]);
+}
+
 #[tokio::test]
 async fn stars_inside_a_text_are_no_mask() {
     let mut seed = custom(json!({ "ServiceToken": FUNCTION, "Sql": "/*** seed ***/ select 1" }));

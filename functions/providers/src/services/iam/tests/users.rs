@@ -1,6 +1,6 @@
 //! Users, groups, memberships and access keys.
 
-use ebb_model::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Preflight, Progress};
 use serde_json::{Value, json};
 
 use super::{Iam, answer, attached};
@@ -105,6 +105,21 @@ async fn everything_that_blocks_the_delete_of_a_user_is_removed() {
     let mut bench = Bench::new("AWS::IAM::User", "arn:aws:iam::123456789012:user/people/ann", json!({}));
     assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
     script.assert_done();
+}
+
+#[tokio::test]
+async fn a_user_stays_for_an_access_key_that_stays() {
+    let listed =
+        || Script::new().page("ListAccessKeys", &[], "AccessKeyMetadata", &["<AccessKeyId>AKIA1</AccessKeyId>".into()], None);
+    let mut retained = user();
+    retained.inventory.retained_ids.push("AKIA1".into());
+    let mut recorded = user();
+    recorded.inventory.other_stack_ids.push("AKIA1".into());
+    for (bench, why) in [(retained, "the stack Old has retained"), (recorded, "the stack Other records")] {
+        let Preflight::Refuses { reason, message } = bench.preflight(&listed()).await else { panic!("{why}") };
+        assert!(reason == Code::StillNeeded && message.contains(why), "{message}");
+    }
+    assert_eq!(user().preflight(&listed()).await, Preflight::Clear, "a key that no stack has goes with its user");
 }
 
 #[tokio::test]

@@ -1,0 +1,112 @@
+//! Tears down the stacks in `tests/states/buckets`, with all files that cdkd keeps beside a state.
+
+use ebb_engine::leftovers::Entry;
+use ebb_engine::{RunRecord, Status};
+use ebb_model::{Layout, Run, RunResult, StackKey, StateDoc};
+use ebb_store::leftovers;
+use ebb_testing::{RealBucket, RecordedHistory};
+use serde_json::{Value, json};
+
+use super::scene::{REGION, TABLE, run_of, tear_down};
+use crate::testing::{Fixture, T, edit};
+
+/// A day after cdkd has written the buckets.
+const NOW: u64 = 1_799_560_000_000;
+const CANCELLED: &str = "Shop-pr-7-Api";
+
+async fn with(bucket: &RealBucket) -> Fixture {
+    let fixture = Fixture::new();
+    for (key, body) in bucket.0.iter().filter(|(key, _)| !key.ends_with("/lock.json")) {
+        fixture.put(key, body);
+    }
+    fixture.wait(NOW - T).await;
+    fixture
+}
+
+async fn torn_down(fixture: &Fixture, stack: &str) -> RunRecord {
+    tear_down(fixture, Run { timestamp: NOW, ..run_of(stack) }, &[]).await
+}
+
+async fn list(fixture: &Fixture, stack: &str) -> Vec<Entry> {
+    leftovers::read(&fixture.bucket.memory, &StackKey::new("cdkd", stack, REGION)).await.unwrap().entries
+}
+
+/// A new field may ask something of a teardown. Read what cdkd does with it before you list it in `fields.rs`.
+#[test]
+fn ebb_knows_every_field_that_cdkd_has_written() {
+    let mut objects = Vec::new();
+    for name in RealBucket::names() {
+        objects.extend(RealBucket::read(&name).0);
+    }
+    for name in RecordedHistory::names().unwrap() {
+        let versions = RecordedHistory::read(&name).unwrap().versions;
+        objects.extend(versions.into_iter().filter_map(|version| Some((version.key, version.body?))));
+    }
+    objects.retain(|(key, _)| key.ends_with("/state.json"));
+    assert!(objects.len() > 100);
+    for (key, body) in objects {
+        let state = StateDoc::parse(body.as_bytes(), Layout::Regional).unwrap();
+        assert_eq!(Vec::from_iter(state.unknown_field_names()), [""; 0], "{key}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_ordinary_stack_has_no_warning() {
+    for (name, stack) in [("bucket-notification", "Hook-pr-1"), ("listener-certificate", "Cert"), ("many-types", "WideEbb")] {
+        let record = torn_down(&with(&RealBucket::read(name)).await, stack).await;
+        assert_eq!((record.ended.unwrap().result, record.warnings), (RunResult::Deleted, Vec::new()), "{name}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unknown_field_is_named_without_a_warning() {
+    let mut bucket = RealBucket::read("listener-certificate");
+    let state = bucket.0.get_mut("cdkd/Cert/us-east-1/state.json").unwrap();
+    *state = edit(state, |state| state["pendingHooks"] = json!(["hunter2"]));
+    let record = torn_down(&with(&bucket).await, "Cert").await;
+    assert_eq!((record.unknown_fields, record.warnings), (vec!["pendingHooks".to_owned()], Vec::new()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_state_of_schema_19_goes_with_the_key_that_cdkd_holds_back() {
+    let fixture = with(&RealBucket::read("schema-19")).await;
+    let record = torn_down(&fixture, "Rotate").await;
+    let keys = record.resources.values().filter(|row| row.resource_type == "AWS::IAM::AccessKey");
+    assert_eq!(Vec::from_iter(keys.map(|row| row.status)), [Status::Deleted; 2]);
+    assert_eq!(record.ended.unwrap().result, RunResult::Deleted);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_the_ledger_names_the_table_of_a_killed_deployment() {
+    for has_ledger in [true, false] {
+        let mut bucket = RealBucket::read("cancelled");
+        // A process that is killed writes no journal.
+        bucket
+            .0
+            .retain(|key, _| !key.ends_with("/rollback-journal.json") && (has_ledger || !key.ends_with("/create-tokens.json")));
+        let fixture = with(&bucket).await;
+        let record = torn_down(&fixture, CANCELLED).await;
+        assert!(record.resources.values().all(|row| row.resource_type != TABLE), "the ledger does not prove whose table it is");
+        let entries = list(&fixture, CANCELLED).await;
+        let names = Vec::from_iter(entries.iter().map(|entry| entry.physical_id.as_str()));
+        assert_eq!(names.contains(&"Shop-pr-7-Api-Orders-c817a28be687"), has_ledger, "{names:?}");
+        assert!(entries.iter().all(|entry| entry.resource_type == TABLE), "the state records the queue: {entries:?}");
+    }
+}
+
+/// The segment has the form of `leftLiveCopies` in cdkd's `src/types/rollback-journal.ts`.
+#[tokio::test(start_paused = true)]
+async fn a_copy_that_a_rollback_has_retained_is_listed() {
+    let mut bucket = RealBucket::read("cancelled");
+    let journal = bucket.0.get_mut("cdkd/Shop-pr-7-Api/us-east-1/rollback-journal.json").unwrap();
+    *journal = edit(journal, |journal: &mut Value| {
+        journal["journalVersion"] = json!(2);
+        journal["segments"][0]["leftLiveCopies"] =
+            json!([{"logicalId": "Carts", "resourceType": TABLE, "physicalId": "carts-2"}]);
+    });
+    let fixture = with(&bucket).await;
+    let record = torn_down(&fixture, CANCELLED).await;
+    assert_eq!(record.ended.unwrap().result, RunResult::Deleted);
+    assert!(record.resources.values().all(|row| row.physical_id != "carts-2"));
+    assert!(list(&fixture, CANCELLED).await.iter().any(|entry| entry.physical_id == "carts-2"));
+}
