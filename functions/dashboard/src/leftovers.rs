@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::query::{Dates, Leftover};
 use ebb_engine::RunOutput;
-use ebb_engine::leftovers::{EXPOSED_TO_PUSH, Entry, Kind, is_console_link};
+use ebb_engine::leftovers::{Entry, Kind, is_console_link};
+use ebb_engine::older_cdkd::adoption::EXPOSED_TO_PUSH;
 use ebb_engine::outcome::Plan;
 use ebb_model::request::{OnlyLeftovers, label};
 use ebb_model::{Options, Request, RequestOption, is_region, is_stack_name, root_of};

@@ -21,6 +21,7 @@
 //! | `sweep` | which stacks a sweep chooses, and its summary |
 //! | `previews` | when the preview of a pull request is due |
 //! | `stack_order` | in which order several stacks are torn down |
+//! | `older_cdkd` | what only the stacks of an older cdkd need |
 
 pub mod delete;
 pub mod graph;
@@ -32,6 +33,7 @@ pub mod log_groups;
 pub mod marks;
 pub mod migrate;
 pub mod neighbours;
+pub mod older_cdkd;
 pub mod orphans;
 pub mod outcome;
 pub mod plan;

@@ -21,6 +21,7 @@
 //! | `previews` | the previews of pull requests, and the reports of their workflows |
 //! | `restore` | the facts for a restore |
 //! | `list`, `history`, `progress`, `overview` | what the dashboards and the command show |
+//! | `older_cdkd` | what only the stacks of an older cdkd need |
 
 mod advice;
 mod buckets;
@@ -38,6 +39,7 @@ mod mail;
 mod marks;
 mod neighbours;
 mod objection;
+mod older_cdkd;
 mod open;
 pub mod overview;
 pub mod previews;

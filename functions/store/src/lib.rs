@@ -11,6 +11,7 @@
 //! | `previews` | what GitHub has said about pull requests |
 //! | `resource_names` | what a name in a request can mean |
 //! | `clean_up` | the daily delete of old runs |
+//! | `older_cdkd` | the state under a key without a region |
 
 pub mod bucket;
 pub mod cdkd;
@@ -20,6 +21,7 @@ pub mod keeps;
 pub mod leftovers;
 pub mod lock;
 pub mod marks;
+pub mod older_cdkd;
 pub mod previews;
 pub mod record;
 pub mod resource_names;

@@ -17,10 +17,11 @@ use ebb_store::marks::retained::is_saved_meanwhile;
 use crate::fence::{LockFence, ReadOnly};
 use crate::holders::Holders;
 use crate::inventory::StoredInventory;
+use crate::older_cdkd::taken_over;
 use crate::outcome::{after, preflight_result, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
-use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row, taken_over};
+use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row};
 
 /// `Err` has the result of a task that ends with this step.
 type Attempt<T> = Result<T, Box<TaskResult>>;

@@ -8,7 +8,8 @@
 //! | `row`, `leftover` | how a task reads its resource from the state, or from the list of leftovers |
 //! | `fence` | whether the lock still allows a changing call |
 //! | `protect_tag` | whether a container has the protect tag in AWS |
-//! | `cloudformation`, `taken_over` | whether CloudFormation owns the data, and whether a bucket is older than its stack |
+//! | `cloudformation` | whether CloudFormation owns the data |
+//! | `older_cdkd` | whether such a cdkd has taken a bucket over |
 //! | `key_use`, `other_copies` | what a key encrypts, and which snapshots and backups outlive a resource |
 //! | `retained`, `holders` | whether a retained resource still exists, and whether what its marks name does |
 //! | `blockers`, `inventory` | what blocks a delete or is left behind by it, and which stack records that |
@@ -26,6 +27,7 @@ mod inventory;
 mod key_use;
 mod leftover;
 mod made_within;
+mod older_cdkd;
 mod other_copies;
 mod outcome;
 mod polling;
@@ -33,7 +35,6 @@ mod protect_tag;
 mod redact;
 mod retained;
 mod row;
-mod taken_over;
 #[cfg(test)]
 mod tests;
 

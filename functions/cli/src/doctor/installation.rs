@@ -140,7 +140,7 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
         findings.add("states", Good, note);
     }
     let too_old = Vec::from_iter(listed.stacks.iter().filter(|one| one.may_hide_protection).map(|one| one.stack.clone()));
-    if let Some(note) = ebb_engine::sweep::note_of_hidden_protection(&too_old) {
+    if let Some(note) = ebb_engine::older_cdkd::hidden_protection::note_of_hidden_protection(&too_old) {
         findings.add("old states", Warning, note);
     }
     listed.warnings.iter().for_each(|warning| findings.add("guardrails", Warning, warning));

@@ -7,8 +7,8 @@
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::cdkd::id_case::is_same_id;
 
-use super::fixed_names::ADOPTED;
 use super::{Entry, Kind, List, Undeployed};
+use crate::older_cdkd::adoption::ADOPTED;
 use crate::record::same::main_type;
 
 impl List {

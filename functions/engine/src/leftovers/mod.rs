@@ -41,7 +41,7 @@ pub use ebb_model::log_groups::{LOG_GROUP, LogOwner};
 pub use entry::{Entry, Kind};
 pub use facts::{Facts, Identifier, LeftBy};
 pub(crate) use facts::{Undeployed, UniqueId};
-pub use fixed_names::{EXPOSED_TO_PUSH, WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning, push_warning};
+pub use fixed_names::{WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning};
 pub use link::is_console_link;
 pub(crate) use list::LIST_VERSION;
 pub use list::{List, ListError};

@@ -9,8 +9,9 @@ use ebb_model::cdkd::state::Remnant;
 use ebb_model::json;
 use serde_json::{Value, json};
 
-use crate::leftovers::fixed_names::{ADOPTED, has_unique_name};
+use crate::leftovers::fixed_names::has_unique_name;
 use crate::leftovers::{Entry, Kind, LIST_VERSION, LeftBy, List, ListError};
+use crate::older_cdkd::adoption::ADOPTED;
 use crate::retention::needs::key_id;
 
 /// How 0.1.0 begins the reason of a log group that `deleteLogs` would have deleted.

@@ -3,7 +3,8 @@
 use ebb_model::StateDoc;
 use ebb_model::id::nesting;
 
-use crate::leftovers::{EXPOSED_TO_PUSH, Entry, noun};
+use crate::leftovers::{Entry, noun};
+use crate::older_cdkd::adoption::EXPOSED_TO_PUSH;
 use crate::retention::needs::{Link, Links};
 use crate::{Fate, Node};
 

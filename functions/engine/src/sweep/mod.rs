@@ -46,7 +46,7 @@ pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-pub use tree::{Tree, note_of_hidden_protection, trees};
+pub use tree::{Tree, trees};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
 pub const RECORD_VERSION: u64 = 10;

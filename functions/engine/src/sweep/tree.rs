@@ -190,17 +190,6 @@ impl Tree {
     }
 }
 
-/// What a person has to know of stacks whose states may be too old to show `terminationProtection`. `None` without any.
-pub fn note_of_hidden_protection(stacks: &[String]) -> Option<String> {
-    let names = text::display(&text::first(stacks, 3, ", "));
-    (!stacks.is_empty()).then(|| {
-        format!(
-            "Ebb cannot see terminationProtection in the state of {names}, because cdkd records it only since 0.303.0. To protect \
-             such a stack, deploy it with a newer cdkd, or give it the protect tag"
-        )
-    })
-}
-
 /// Joins each stack of a listing with its nested stacks, and sorts these trees by name and region. A nested stack without a root
 /// becomes a tree, too.
 pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {

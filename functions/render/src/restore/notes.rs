@@ -1,6 +1,6 @@
 //! What a person has to know before a restore: what comes back, what does not, and what can go wrong.
 
-use ebb_engine::leftovers::EXPOSED_TO_PUSH;
+use ebb_engine::older_cdkd::adoption::EXPOSED_TO_PUSH;
 use ebb_engine::restore::ways_back::{Comeback, WaysBack, WithData};
 use ebb_model::text;
 use serde::Serialize;

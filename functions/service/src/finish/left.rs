@@ -1,8 +1,9 @@
 //! Tells what a run leaves: writes the list of leftovers if the run does not delete the stack's state, and makes the warnings.
 
-use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun, push_warning};
+use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun};
 use ebb_engine::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
 use ebb_engine::marks::changes;
+use ebb_engine::older_cdkd::adoption::push_warning;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::request::label;
 use ebb_model::{Bucket, Caution, Clock, RequestOption, text};

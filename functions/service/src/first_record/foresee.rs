@@ -10,10 +10,8 @@ use ebb_engine::retention::causes::Causes;
 use ebb_engine::retention::causes::disposition::Reasons;
 use ebb_engine::retention::needs::unwritten_key_holders;
 use ebb_engine::{Graph, ResourceRecord, RunRecord, Status, migrate, plan, waves};
-use ebb_model::{Bucket, BucketError, Caution, Code, Options, RequestOption, Result, Run, RunError, RunResult};
-use ebb_store::IndexedState;
+use ebb_model::{Bucket, BucketError, Code, Options, RequestOption, Result, Run, RunError, RunResult};
 use ebb_store::cdkd::last_deletion::DeletionTraces;
-use ebb_store::cdkd::state_file::legacy;
 use ebb_store::record::reconcile::Files;
 
 use super::causes;
@@ -78,22 +76,6 @@ pub(crate) async fn note(
     } else {
         Ok(())
     }
-}
-
-/// Warns in a dry run of each legacy state that would outlast the teardown. `listed` are the states of the bucket by prefix.
-pub(super) async fn warn_of_legacy_states(
-    at: Neighbourhood<'_>,
-    record: &mut RunRecord,
-    files: &Files,
-    listed: &[(String, IndexedState)],
-) -> Result<()> {
-    for (_, state) in listed.iter().filter(|(prefix, state)| state.listed.legacy && *prefix == at.run.prefix) {
-        if let Some(file) = files.get(&state.listed.stack) {
-            let warning = legacy::foresee(record, at.bucket, file).await?;
-            record.warn_all(Caution::NotDeleted, warning);
-        }
-    }
-    Ok(())
 }
 
 /// Notes on each retained resource whether `deleteRetained` or `skipFinalSnapshot` would delete it, by planning with that option.

@@ -14,7 +14,6 @@ pub(crate) mod old_versions;
 mod other_histories;
 mod outside_data;
 mod saved_leftovers;
-mod taken_over;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,6 +35,7 @@ use crate::guardrails::extended_rights;
 use crate::handlers::planner::PlannerDeps;
 use crate::marks::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
+use crate::older_cdkd::{legacy_states, taken_over};
 use crate::survey::{Broken, Survey, detached, run_scope};
 
 /// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
@@ -143,7 +143,7 @@ pub(crate) async fn make(
         };
         choices::offer_confirmations(&mut record, &graph, is_needed);
         Box::pin(saved_leftovers::offer(at, &mut record, &needed_outside, &gone)).await?;
-        Box::pin(foresee::warn_of_legacy_states(at, &mut record, files, &neighbours.states)).await?;
+        Box::pin(legacy_states::warn(at, &mut record, files, &neighbours.states)).await?;
     }
 
     // 9. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.

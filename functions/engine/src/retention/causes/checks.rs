@@ -5,7 +5,7 @@
 //!   API Gateway writes logs, and the region has another API. The setting is retained, and so is its role.
 //! - `Retained`: there is a [doubt](super::doubts). For example, CloudFormation is still importing a bucket. The bucket is
 //!   retained with its key, and no one calls the handler that would empty it.
-//! - `TakenOver`: a bucket is [older than its stack](super::taken_over). It is retained as for a doubt.
+//! - `TakenOver`: a bucket is [older than its stack](crate::older_cdkd::taken_over). It is retained as for a doubt.
 
 use ebb_model::{Code, RequestOption};
 

@@ -19,7 +19,7 @@
 //! | after that | Ebb may not write its mark, or the list for its log group | [`after_calls`] |
 //! | when AWS has answered | what an earlier deployment has left needs it | [`crate::orphans`] |
 //! | [`apply_answers`] | CloudFormation has it, or it encrypts a copy or other data | [`leftovers`], [`other_copies`], [`key_uses`] |
-//! | | its own check has found a user in AWS, a doubt, or that cdkd has [`taken_over`] a bucket | [`checks`] |
+//! | | its own check has found a user in AWS, a doubt, or that cdkd has [taken over](crate::older_cdkd::taken_over) a bucket | [`checks`] |
 //! | in each plan | for a leftover: a check refuses it, another one needs it, or the run is full | [`leftovers`] |
 //! | after a delete | its provider has skipped a remnant, or its parent stays after all | [`after_calls`] |
 //!
@@ -43,7 +43,6 @@ mod other_copies;
 pub(crate) mod plan_state;
 pub mod retained_elsewhere;
 pub(crate) mod shared;
-pub mod taken_over;
 mod whole;
 
 use disposition::Reasons;

@@ -10,10 +10,6 @@ use crate::cdkd::destroy::ONE_STACK;
 use crate::{Refusal, Result, RunError, RunResult, text};
 
 pub(crate) const NEWEST_VERSION: u64 = 19;
-/// The schema of cdkd 0.302.0, which has brought the `stackInstanceId`.
-const WITH_INSTANCE_ID: u64 = 13;
-/// cdkd records `terminationProtection` since 0.303.0. It writes the schema before this one since 0.302.0.
-const SURE_TO_SHOW_PROTECTION: u64 = 14;
 
 /// The schema of a state that a newer cdkd wrote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -131,16 +127,6 @@ impl StateDoc {
         let version = self.version.filter(|version| *version > NEWEST_VERSION)?;
         let oldest_reader = self.top.get("minReaderVersion").and_then(|raw| whole(raw));
         Some(NewerSchema { version, is_for_older_readers: matches!(oldest_reader, Some(1..=NEWEST_VERSION)) })
-    }
-
-    /// Whether its cdkd generates other names for each life of a stack.
-    pub fn has_names_of_its_life(&self) -> bool {
-        self.version >= Some(WITH_INSTANCE_ID) || self.member("stackInstanceId").is_some_and(|id| id.is_string())
-    }
-
-    /// Whether its cdkd may be too old to record `terminationProtection`.
-    pub fn may_hide_protection(&self) -> bool {
-        self.version < Some(SURE_TO_SHOW_PROTECTION) && self.member("terminationProtection").is_none()
     }
 }
 

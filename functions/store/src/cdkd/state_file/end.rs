@@ -5,12 +5,12 @@ use ebb_model::cdkd::state::{Belonging, Journal, Schemas, peek_region};
 use ebb_model::{Bucket, BucketErrorKind, Clock, Layout, Put, Result, RunError, RunResult, StackKey, When, text};
 use futures::future::join;
 
-use super::legacy::{LegacyState, unreadable};
 use super::tree::is_invalid_state;
 use super::{StateFile, deployed_at};
 use crate::bucket::if_unchanged;
 use crate::bucket::if_unchanged::ChangeError;
 use crate::bucket::versions::purge_listed;
+use crate::older_cdkd::legacy_state::{LegacyState, unreadable};
 use crate::purge;
 
 /// Returns the keys of the files that cdkd needs to make the tokens and the names of a stack's resources. These files must not

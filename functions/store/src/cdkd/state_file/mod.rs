@@ -5,7 +5,6 @@
 mod after_end;
 mod end;
 pub mod from_journal;
-pub mod legacy;
 pub mod tree;
 
 pub(crate) use after_end::{delete_marker, write_retained};

@@ -1,8 +1,8 @@
 //! Finds the buckets that cdkd may have taken over, so that their checks look for older objects.
-//! [`ebb_engine::retention::causes::taken_over`] has the rule.
+//! [`ebb_engine::older_cdkd::taken_over`] has the rule.
 
 use ebb_engine::neighbours::NeighbourVerdict;
-use ebb_engine::retention::causes::taken_over::{Suspects, has_chosen_name};
+use ebb_engine::older_cdkd::taken_over::{Suspects, has_chosen_name};
 use ebb_engine::{Graph, Node};
 use ebb_model::id::execution::start_of_run;
 use ebb_model::{Result, root_of};
@@ -13,7 +13,7 @@ use crate::neighbours::Neighbourhood;
 /// Returns the run's buckets with a chosen name that cdkd may have taken over rather than created. A teardown has read the
 /// `events` of the stack's present life. It asks only about a bucket that it would delete, so a run for leftovers asks, too, and
 /// reads the events of all lives for that.
-pub(super) async fn find(
+pub(crate) async fn find(
     at: Neighbourhood<'_>,
     graph: &Graph,
     events: &Events,

@@ -1,4 +1,4 @@
-//! Asks whether a bucket is older than its stack. [`ebb_engine::retention::causes::taken_over`] has the rule.
+//! Asks whether a bucket is older than its stack. [`ebb_engine::older_cdkd::taken_over`] has the rule.
 
 use ebb_engine::delete;
 use ebb_model::time::words;

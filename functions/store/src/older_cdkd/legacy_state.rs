@@ -9,24 +9,24 @@ use ebb_model::cdkd::id_case::folded;
 use ebb_model::cdkd::state::{Belonging, peek_region};
 use ebb_model::{Bucket, Clock, Layout, Millis, Put, Result, Row, StackKey, StateDoc, text};
 
-use super::StateFile;
 use crate::bucket::if_unchanged;
+use crate::cdkd::state_file::StateFile;
 
 /// How many resources a warning names.
 const MAX_NAMED: usize = 3;
 
 /// A legacy state as it was read.
-pub(super) struct LegacyState<'a> {
-    pub(super) key: &'a StackKey,
-    pub(super) body: &'a [u8],
-    pub(super) etag: &'a str,
+pub(crate) struct LegacyState<'a> {
+    pub(crate) key: &'a StackKey,
+    pub(crate) body: &'a [u8],
+    pub(crate) etag: &'a str,
     /// When cdkd wrote it.
-    pub(super) deployed_at: Option<Millis>,
+    pub(crate) deployed_at: Option<Millis>,
 }
 
 impl LegacyState<'_> {
     /// Removes what the run has deleted or retained, and deletes the object if nothing else is in it. Returns warnings.
-    pub(super) async fn end(&self, record: Option<&RunRecord>, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Vec<String>> {
+    pub(crate) async fn end(&self, record: Option<&RunRecord>, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<Vec<String>> {
         let at = self.key.legacy_state();
         let Ok(doc) = StateDoc::parse(self.body, Layout::Legacy) else { return Ok(vec![unreadable(self.key)]) };
         let rest = record.map(|record| Rest::from_legacy_state(&doc, record)).unwrap_or_default();
@@ -61,7 +61,7 @@ pub async fn foresee(record: &RunRecord, bucket: &dyn Bucket, file: &StateFile) 
 }
 
 /// Returns the warning that the legacy state stays, because Ebb cannot read it.
-pub(super) fn unreadable(key: &StackKey) -> String {
+pub(crate) fn unreadable(key: &StackKey) -> String {
     let at = key.legacy_state();
     text::display(&format!("the legacy state {at} stays: Ebb cannot read it. Delete it if it lists nothing that you need"))
 }

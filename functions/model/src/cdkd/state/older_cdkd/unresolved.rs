@@ -5,16 +5,16 @@ use ebb_catalog::is_custom_resource;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-use super::{Row, StateDoc, row};
+use crate::cdkd::state::{Row, StateDoc, row};
 
 /// Whether the text of a resource may have a reference. Few have, and this search is fast.
-pub(super) fn may_be_in(text: &RawValue) -> bool {
+pub(in crate::cdkd::state) fn may_be_in(text: &RawValue) -> bool {
     text.get().contains("\"Ref\"") || text.get().contains("\"Fn::")
 }
 
 impl StateDoc {
     /// Reads a resource, and resolves its references. It depends on each resource that they name.
-    pub(super) fn resolved_row(&self, logical_id: &str, text: &RawValue) -> Option<Row> {
+    pub(in crate::cdkd::state) fn resolved_row(&self, logical_id: &str, text: &RawValue) -> Option<Row> {
         let mut row = row::read(logical_id, text).ok()?;
         if !may_be_in(text) {
             return Some(row);
@@ -87,9 +87,9 @@ impl Resolver<'_> {
 mod tests {
     use serde_json::json;
 
-    use super::super::Layout;
-    use super::super::samples::doc;
     use super::*;
+    use crate::Layout;
+    use crate::cdkd::state::samples::doc;
 
     const BUCKET: &str = "arn:aws:s3:::data";
 

@@ -1,0 +1,3 @@
+//! The files that only an older cdkd has written.
+
+pub mod legacy_state;
