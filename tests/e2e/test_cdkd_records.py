@@ -8,7 +8,7 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
-from app import STATE_BUCKET, App, error, outcome
+from app import ROOT, STATE_BUCKET, App, error, outcome
 from emulator import seed
 from outcomes import DELETED
 
@@ -18,7 +18,7 @@ RECORDER = """
 import json, os, boto3
 
 def handler(event, context):
-    seen = json.dumps({"id": event["RequestId"], "properties": event["ResourceProperties"]})
+    seen = json.dumps({"id": event["RequestId"], "stack": event["StackId"], "properties": event["ResourceProperties"]})
     ssm = boto3.client("ssm", endpoint_url=os.environ.get("AWS_ENDPOINT_URL"))
     ssm.put_parameter(Name=event["PhysicalResourceId"], Type="String", Value=seen)
     return {"Status": "SUCCESS", "PhysicalResourceId": event["PhysicalResourceId"]}
@@ -29,9 +29,13 @@ def test_a_handler_gets_the_types_and_texts_of_its_create(app: App, name: Name) 
     stack = seed.StackBuilder(app.emulator, name("Typed"))
     token = stack.arn(seed.function(stack, "Handler", seed.role(stack, "Role"), code=RECORDER))
     properties = {"ServiceToken": token, "Ports": [80, 443], "Rules": [{"Keep": False}], "Port": 5432, "Sql": "/*** seed ***/ select 1"}
-    stack.add("Today", "Custom::Seed", f"/{stack.name}/today", properties, needs=["Handler"], typedPayloadLeaves=[["Port"]])
+    recorded = json.loads((ROOT / "tests/states/buckets/bucket-notification/cdkd/Hook-pr-1/us-east-1/state.json").read_text())
+    (stack_id,) = (row["customResourceStackId"] for row in recorded["resources"].values() if "customResourceStackId" in row)
+    stack.add("Today", "Custom::Seed", f"/{stack.name}/today", properties, needs=["Handler"], typedPayloadLeaves=[["Port"]],
+              customResourceStackId=stack_id)
     stack.add("Older", "Custom::Seed", f"/{stack.name}/older", properties, needs=["Handler"])
-    del stack.rows["Older"]["typedPayloadLeaves"]
+    for field in ("typedPayloadLeaves", "customResourceStackId"):
+        stack.rows["Older"].pop(field, None)
     stack.add("Masked", "Custom::Seed", f"/{stack.name}/masked", {**properties, "Sql": "***"}, needs=["Handler"])
     stack.write()
     found = app.tear_down(stack.name)
@@ -42,9 +46,25 @@ def test_a_handler_gets_the_types_and_texts_of_its_create(app: App, name: Name) 
     assert set(seen) == {"today", "older"}
     assert seen["today"]["properties"] == {**properties, "Ports": ["80", "443"], "Rules": [{"Keep": "false"}]}
     assert seen["older"]["properties"] == {**properties, "Port": "5432"}
+    assert seen["today"]["stack"] == stack_id and seen["older"]["stack"].endswith(":stack/cdkd-Older/cdkd")
     # What cdkd's lifecycle rule and `cdkd gc` both cover.
     assert re.fullmatch(r"cdkd-1\d{12}-[0-9a-z]+", seen["today"]["id"])
     assert outcome(app.tear_down(stack.name, retainResources=["Masked"])) == DELETED
+
+
+def test_a_user_stays_for_the_access_key_that_another_stack_has_retained(app: App, name: Name) -> None:
+    users, keys = (seed.StackBuilder(app.emulator, name(title)) for title in ("Users", "Keys"))
+    iam = users.client("iam")
+    for logical, policy in (("Robot", "Retain"), ("Control", "Delete")):
+        user = iam.create_user(UserName=users.named(logical))["User"]["UserName"]
+        users.add(logical, "AWS::IAM::User", user, {})
+        key = iam.create_access_key(UserName=user)["AccessKey"]["AccessKeyId"]
+        keys.add(logical, "AWS::IAM::AccessKey", key, {"UserName": user}, deletionPolicy=policy)
+    for stack in (keys, users):
+        stack.write()
+        assert outcome(app.tear_down(stack.name)) == DELETED
+    assert [user["UserName"] for user in iam.list_users()["Users"] if user["UserName"].startswith(users.name)] == [users.physical("Robot")]
+    assert [key["AccessKeyId"] for key in iam.list_access_keys(UserName=users.physical("Robot"))["AccessKeyMetadata"]] == [keys.physical("Robot")]
 
 
 def test_a_failing_emptier_goes_only_if_its_bucket_has_no_tags(app: App, name: Name) -> None:

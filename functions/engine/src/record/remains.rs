@@ -59,7 +59,8 @@ impl RunRecord {
             physical_id: &row.physical_id,
             is_listed: row.is_retained()
                 && row.shared.is_none()
-                && self.remains.adoptable.contains(&format!("{stack}/{logical_id}")),
+                // Only this entry stops cdkd and Ebb from deleting an access key with its user.
+                && (row.resource_type == "AWS::IAM::AccessKey" || self.remains.adoptable.contains(&format!("{stack}/{logical_id}"))),
         });
         resources.collect()
     }

@@ -74,21 +74,19 @@ impl RetainedFile {
     pub fn exchanging(&self, out: &[&Value], back: &[&Value]) -> RetainedFile {
         let mut resources: Vec<Value> = self.resources.iter().filter(|old| !out.contains(old)).cloned().collect();
         for entry in back {
-            if resources.iter().all(|old| old["logicalId"] != entry["logicalId"]) {
+            let (resource_type, id) = (entry["resourceType"].as_str(), entry["physicalId"].as_str());
+            if !resources.iter().any(|old| is_entry_of(old, resource_type.unwrap_or_default(), id.unwrap_or_default())) {
                 resources.push((*entry).clone());
             }
         }
         RetainedFile { retained_version: VERSION, resources }
     }
 
-    /// The file with these resources, kept at `at`. A new entry replaces one with the same logical ID. A resource that is not
-    /// listed loses an earlier entry.
+    /// The file with these resources, kept at `at`. Each loses its earlier entry, also one that is not listed now. Another copy with
+    /// the same logical ID stays listed.
     pub fn with(&self, retained: &[RetainedResource<'_>], at: Millis) -> RetainedFile {
-        let replaces = |new: &RetainedResource<'_>, old: &Value| match new.is_listed {
-            true => old["logicalId"] == new.logical_id,
-            false => is_entry_of(old, new.resource_type, new.physical_id),
-        };
-        let old = self.resources.iter().filter(|old| !retained.iter().any(|new| replaces(new, old))).cloned();
+        let is_replaced = |old: &Value| retained.iter().any(|new| is_entry_of(old, new.resource_type, new.physical_id));
+        let old = self.resources.iter().filter(|old| !is_replaced(old)).cloned();
         let new = retained.iter().filter(|new| new.is_listed).map(|new| {
             json!({"logicalId": new.logical_id, "resourceType": new.resource_type, "physicalId": new.physical_id, "keptAt": at})
         });
@@ -164,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_entry_replaces_its_logical_id_and_an_unlisted_resource_loses_its_entry() {
+    fn an_earlier_copy_stays_listed_and_an_unlisted_resource_loses_its_entry() {
         let entry = |id: &str, physical: &str| json!({"logicalId": id, "resourceType": "T", "physicalId": physical, "keptAt": 1});
         let mut other = entry("Other", "o");
         other["future"] = json!(true);
@@ -174,7 +172,7 @@ mod tests {
         let new = RetainedFile::parse(old.to_string().as_bytes())
             .unwrap()
             .with(&[retained("A", "a2", true), retained("B", "s", false)], 1);
-        assert_eq!(json!(new), json!({"retainedVersion": 1, "resources": [other, entry("A", "a2")]}));
+        assert_eq!(json!(new), json!({"retainedVersion": 1, "resources": [entry("A", "a1"), other, entry("A", "a2")]}));
     }
 
     #[test]
