@@ -19,3 +19,4 @@ pub mod service_token;
 pub mod state;
 pub mod tag_values;
 pub mod unfinished;
+pub mod unique_id;
