@@ -6,6 +6,7 @@ use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
+use ebb_model::cdkd::unique_id::differ;
 use ebb_model::request::label::Named;
 use ebb_model::{Millis, text};
 use serde::{Deserialize, Serialize};
@@ -112,7 +113,7 @@ impl Entry {
 
     /// Says whether the unique IDs show that `other` is another resource, even if it has the same name.
     pub(crate) fn has_other_unique_id(&self, other: &Entry) -> bool {
-        self.facts.unique_id().zip(other.facts.unique_id()).is_some_and(|(own, others)| own != others)
+        self.facts.unique_id().zip(other.facts.unique_id()).is_some_and(|(own, others)| differ(&own.value, &others.value))
     }
 
     /// Says whether `other`, of the same list, has the same name and so takes the place of this entry.

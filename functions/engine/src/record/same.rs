@@ -13,6 +13,7 @@ use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::{Hash, hash, identity_hashes, short, unique_id};
 use ebb_model::cdkd::state::bare_row;
+use ebb_model::cdkd::unique_id::differ;
 
 use crate::leftovers::{Entry, Kind};
 
@@ -98,7 +99,10 @@ impl<'a> Known<'a> {
         } else {
             Sameness::Same
         };
-        Likeness { name, has_other_unique_id: self.unique_id.zip(other.unique_id).is_some_and(|(own, others)| own != others) }
+        Likeness {
+            name,
+            has_other_unique_id: self.unique_id.zip(other.unique_id).is_some_and(|(own, others)| differ(own, others)),
+        }
     }
 
     /// Says whether two records mean the same resource. Different unique IDs rule that out, and otherwise the names decide.
@@ -168,6 +172,17 @@ mod tests {
         let entry =
             json!({"kind": kind, "id": "Shop/It", "type": resource_type, "physicalId": id, "why": "", "leftAt": 1, "runId": "r"});
         serde_json::from_value(entry).unwrap()
+    }
+
+    /// Otherwise a saving would no longer apply after cdkd has written the same time in another form.
+    #[test]
+    fn one_time_of_creation_in_two_forms_means_one_resource() {
+        let bucket = |time: &str| row("AWS::S3Vectors::VectorBucket", "search", json!({}), json!({"CreationTime": time}));
+        let own = bucket("2026-12-18T16:40:00Z");
+        for (time, is_other) in [("2026-12-18T16:40:00.250+00:00", false), ("2026-12-18T16:41:00Z", true)] {
+            let likeness = Known::from_row(&own, "us-east-1").likeness(&Known::from_row(&bucket(time), "us-east-1"));
+            assert_eq!(likeness.has_other_unique_id, is_other, "{time}");
+        }
     }
 
     #[test]

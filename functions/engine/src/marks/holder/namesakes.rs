@@ -3,6 +3,7 @@
 //! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
 //! write of the mark, so the dismissal was not about this table.
 
+use ebb_model::cdkd::unique_id::agree;
 use ebb_model::{Current, Millis, Row};
 
 use super::{Holder, HolderKind};
@@ -36,7 +37,7 @@ impl Holder {
     /// Says whether this entry is a dismissal that was made before AWS created the `current` resource of `row`. `marked_at` is
     /// the last write of its mark, which no choice in it can be later than.
     pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
-        let has_its_id = current.unique_id.as_ref().is_some_and(|(_, id)| Some(id) == self.unique_id.as_ref());
+        let has_its_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| agree(now, own));
         let margin = S3_ROUNDING + 1000 * Millis::from(ebb_catalog::find(&row.resource_type).dated_late);
         let is_newer = current.created_at.is_some_and(|at| at > marked_at + margin);
         self.kind == HolderKind::Dismissal && self.may_be(row, region) && !has_its_id && is_newer

@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::identity_hashes;
+use ebb_model::cdkd::unique_id::differ;
 use ebb_model::id::execution::{is_run_id, run_id};
 use ebb_model::{Current, Millis, Row, Run, StackKey, root_of};
 use serde::{Deserialize, Serialize};
@@ -304,7 +305,7 @@ impl Holder {
             return Sameness::Different;
         }
         let is_own = match (self.unique_id.as_ref().zip(copy.facts.unique_id()), &self.first_run_id) {
-            (Some((own, source_id)), _) => *own == source_id.value,
+            (Some((own, source_id)), _) => !differ(own, &source_id.value),
             _ if self.found_as == FoundAs::Outlived => copy.run_id >= self.run_id,
             (_, Some(first)) => (first..=&self.run_id).contains(&&copy.run_id),
             // Version 3 stores only the last run that wrote the entry, so the copy of an earlier run may or may not be its own.
@@ -402,7 +403,8 @@ impl Holder {
     /// unique ID is not enough, because the state's ID can be out of date. AWS must also have created the resource after this
     /// entry's run began.
     pub fn is_replaced_by(&self, current: &Current) -> bool {
-        let has_other_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| now != own);
+        let has_other_id =
+            current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| differ(now, own));
         self.may_have_namesake() && has_other_id && current.created_at.is_some_and(|at| run_id("", at) > self.run_id)
     }
 
