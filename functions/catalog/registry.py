@@ -14,7 +14,7 @@ The file is one JSON object with one line per type. A line holds:
     created       the property that says when it was created, if another resource can get its name later
     setting       for a value inside another resource: the properties that name that resource (of), and those that hold the value
     deleteOptions the properties that steer its delete. AWS does not store them, so Cloud Control cannot give them to the handler
-    reads         what the read handler calls, for a type with one of these two
+    reads         what the read handler calls, for a type with `created` or `setting`, or whose attribute in unique-ids.txt it returns
     actions       what the delete handler calls; missing when the type has no delete handler, so Cloud Control cannot delete it
 """
 
@@ -27,6 +27,7 @@ from pathlib import Path
 from typing import Any
 
 REGISTRY = Path(__file__).resolve().parent / "registry.json"
+UNIQUE_IDS = dict(line.split() for line in REGISTRY.with_name("unique-ids.txt").read_text().splitlines())
 
 # Wrong names and wildcards in the schemas, and what is meant. An empty list: AWS uses the name internally, or another name of the same
 # list does it already.
@@ -81,6 +82,8 @@ NOT_OF_A_DELETE = re.compile(
     r"|secretsmanager:(get|put)secretvalue|sts:assumerole", re.IGNORECASE)
 # What reads a resource and switches its protection off.
 READS_OR_SETS = re.compile(r".*:(batchget|describe|get|list|modify|update)", re.IGNORECASE)
+# RUM's read handler lists it, but a comparison needs no data.
+READS_DATA = {"dynamodb:GetItem"}
 
 CREATED = re.compile(r"Creat(e|ed|ion)(At|On|Date|Time|DateTime|Timestamp)", re.IGNORECASE)
 POLICIES = ("Policy", "PolicyDocument", "ResourcePolicy", "Statement")
@@ -92,12 +95,14 @@ TARGETS = ["CarrierGatewayId", "CoreNetworkArn", "EgressOnlyInternetGatewayId", 
 SETTINGS: dict[str, tuple[list[str], list[str]]] = {
     "AWS::EC2::Route": (["RouteTableId"], TARGETS),
     "AWS::EC2::TransitGatewayRoute": (["TransitGatewayRouteTableId"], ["TransitGatewayAttachmentId"]),
+    "AWS::EC2::VPCDHCPOptionsAssociation": (["VpcId"], ["DhcpOptionsId"]),
     "AWS::IAM::Policy": (["Groups", "Roles", "Users"], ["PolicyDocument"]),
     "AWS::Route53::RecordSet": (["HostedZoneId"], ["AliasTarget", "ResourceRecords"]),
     "AWS::Route53::RecordSetGroup": (["HostedZoneId"], ["RecordSets"]),
     "AWS::SNS::TopicPolicy": (["Topics"], ["PolicyDocument"]),
     "AWS::SQS::QueuePolicy": (["Queues"], ["PolicyDocument"]),
     "AWS::SecretsManager::ResourcePolicy": (["SecretId"], ["ResourcePolicy"]),
+    "AWS::WAFv2::WebACLAssociation": (["ResourceArn"], ["WebACLArn"]),
 }
 
 STEERS_A_DELETE = re.compile(r"Delet|Final|Force|PendingWindow|Preserve|RecoveryWindow|Retain")
@@ -135,8 +140,10 @@ def entry(schema: dict[str, Any]) -> dict[str, Any]:
         "deleteOptions": delete_options(schema),
         "actions": actions(schema, "delete"),
     }
-    if line["created"] or line["setting"]:
-        line["reads"] = [action for action in actions(schema, "read") or [] if READS_OR_SETS.match(action)]
+    has_unique_id = UNIQUE_IDS.get(schema["typeName"]) in names(schema, "readOnlyProperties")
+    if line["created"] or line["setting"] or has_unique_id:
+        called = [action for action in actions(schema, "read") or [] if action not in READS_DATA]
+        line["reads"] = [action for action in called if READS_OR_SETS.match(action)] or called
     return {key: value for key, value in line.items() if value or key == "actions" and value is not None}
 
 

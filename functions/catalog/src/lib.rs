@@ -9,6 +9,7 @@
 //! | `containers`, `helpers` | what Ebb empties before a delete, and CDK's custom resources that serve one other resource |
 //! | `copies` | the types of final snapshots and automated backups |
 //! | `delete_options` | the properties that steer a delete |
+//! | `refusals` | the records with which Ebb does not send a resource to Cloud Control |
 //! | `lasting` | the types that `deleteRetained` never deletes |
 //! | `never_read` | the types about whose existence Ebb cannot ask AWS |
 //! | `unique_ids` | the attributes that tell a resource from a later one with the same name |
@@ -36,6 +37,7 @@ pub mod network;
 mod never_read;
 pub mod page;
 pub mod parts;
+pub mod refusals;
 pub mod registry;
 pub mod rights;
 mod services;
@@ -164,6 +166,8 @@ pub enum PhysicalId {
     PolicyName,
     /// One of these resources. Each of them has only one policy.
     PolicyHolder,
+    /// Nothing, because it is made up. The resource adds each item of the property `list` to what the property `of` names.
+    Members { of: &'static str, list: &'static str },
     /// The stack owns no resource.
     Nothing,
 }
@@ -260,6 +264,8 @@ fields! {
     snapshot_by_default: bool = false, snapshot_by_default() => true;
     /// Errors that say that it does not exist.
     gone: &'static [Match] = &[], gone(list: &'static [Match]) => list;
+    /// Cloud Control can still read it when there is nothing to delete, so a read does not refute the delete's "not found".
+    read_when_gone: bool = false, read_when_gone() => true;
     /// Errors that Ebb retries.
     retry: &'static [Retry] = &[], retry(list: &'static [Retry]) => list;
     /// Errors that Ebb retries until other resources no longer use it.
@@ -448,7 +454,8 @@ pub fn has_preflight(name: &str) -> bool {
 /// Whether its check can refuse a request that has both `removeProtection` and `deleteData`. For an unknown type or that of
 /// another vendor, Ebb may have no rights.
 pub fn is_always_checked(name: &str) -> bool {
-    find(name).guard == Some(Guard::Contents) || is_third_party(name) || is_unknown(name) || delete_options::can_keep(name)
+    let can_refuse_by_record = delete_options::can_keep(name) || refusals::has_rule(name);
+    find(name).guard == Some(Guard::Contents) || is_third_party(name) || is_unknown(name) || can_refuse_by_record
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::delete_options::PropertyEffect;
-use crate::{Guard, Type, all, cannot_delete, delete_options, extended_rights, find, registry, rights};
+use crate::{Guard, Type, all, cannot_delete, delete_options, extended_rights, find, refusals, registry, rights};
 
 pub const FILE: &str = "docs/reference/supported-types.md";
 pub const NAMES_FILE: &str = "docs/reference/supported-types.txt";
@@ -12,8 +12,13 @@ pub const NAMES_FILE: &str = "docs/reference/supported-types.txt";
 /// How many types of AWS can be deleted with the rights that the delete roles have, and how many cannot be deleted at all.
 pub fn count() -> (usize, usize) {
     let roles = rights::policies().delete_roles;
-    let (refused, others): (Vec<_>, Vec<_>) = registry::names().partition(|name| cannot_delete(name).is_some());
+    let (refused, others): (Vec<_>, Vec<_>) = registry::names().partition(|name| is_never_deleted(name));
     (others.iter().filter(|name| rights::missing(&roles, name).is_empty()).count(), refused.len())
+}
+
+/// Says whether Ebb refuses every resource of the type, because it has no delete handler or none that works.
+fn is_never_deleted(name: &str) -> bool {
+    cannot_delete(name).is_some() || refusals::refuses_all(name)
 }
 
 /// Returns the Markdown of the page of supported types.
@@ -23,7 +28,8 @@ pub fn text() -> String {
     special.sort_by_key(|entry| entry.name);
     let rows: String = special.into_iter().map(row).collect();
     let options: String = delete_options::ALL.iter().map(option_row).collect();
-    let without = registry::names().filter(|name| cannot_delete(name).is_some());
+    let by_record: String = refusals::ALL.iter().map(refusal_row).collect();
+    let without = registry::names().filter(|name| is_never_deleted(name));
     format!(
         "\
 # Supported resource types
@@ -32,7 +38,7 @@ pub fn text() -> String {
 
 Ebb has a way to delete **{deletable} resource types** of AWS, and every custom resource. A type counts if Ebb has its own delete for
 it, or if its CloudFormation schema has a delete handler whose permissions Ebb's roles have. The tests delete
-[some of them](../../README.md#limits). AWS offers no way to delete {refused} other types.
+[some of them](../../README.md#limits). Cloud Control cannot delete {refused} other types.
 
 ## Types with special rules
 
@@ -51,6 +57,13 @@ deletes its cluster.
 | type | property | what Ebb does |
 | --- | --- | --- |
 {options}
+## Resources that Ebb refuses
+
+Ebb reads these causes from the state, and refuses the stack before its first delete.
+
+| type | cause | what to do |
+| --- | --- | --- |
+{by_record}
 ## All other types
 
 [supported-types.txt](supported-types.txt) has one line for each type that Ebb has a way to delete, so you can search it for a name
@@ -69,7 +82,7 @@ Their deletes cannot work without permissions that govern an account. With the p
 feature, such as a login through Identity Center: Ebb tries their deletes. Types in *italics* can have deletion protection.
 
 {}
-## Types that AWS cannot delete
+## Types that Cloud Control cannot delete
 
 Ebb refuses a stack with such a resource. Delete it yourself, then name it in `retainResources`.
 
@@ -82,7 +95,7 @@ Ebb refuses a stack with such a resource. Delete it yourself, then name it in `r
 /// One line for each type that Ebb has a way to delete.
 pub fn names() -> String {
     let mut text = String::new();
-    for name in registry::names().filter(|name| cannot_delete(name).is_none()) {
+    for name in registry::names().filter(|name| !is_never_deleted(name)) {
         let note = match (is_special(find(name)), registry::can_be_protected(name)) {
             (true, _) => " (special rules)",
             (false, true) => " (deletion protection)",
@@ -133,6 +146,16 @@ fn option_row(&(name, property, effect): &(&str, &str, PropertyEffect)) -> Strin
         PropertyEffect::DeletesMore => "deletes without it, and warns".to_owned(),
     };
     format!("| `{name}` | `{property}` | {what} |\n")
+}
+
+/// Returns a rule's line in the table of refused resources.
+fn refusal_row(rule: &refusals::Rule) -> String {
+    let way_out = if rule.is_protection {
+        "deploy it without that setting, or set `removeProtection` to let AWS decide"
+    } else {
+        "delete it yourself, then name it in `retainResources`"
+    };
+    format!("| `{}` | {} | {way_out} |\n", rule.resource_type, rule.why)
 }
 
 /// Returns a Markdown table with a line of types for each service. Those that can have deletion protection are in italics.

@@ -3,7 +3,7 @@
 use crate::{can_hold_data, find, registry};
 
 /// Types, or all types of a service, that AWS deletes together with the resource that this property names.
-const DELETED_WITH: [(&str, &str); 12] = [
+const DELETED_WITH: [(&str, &str); 13] = [
     // https://docs.aws.amazon.com/apigateway/latest/api/API_DeleteRestApi.html
     ("AWS::ApiGateway::", "RestApiId"),
     ("AWS::ApiGatewayV2::", "ApiId"),
@@ -11,6 +11,7 @@ const DELETED_WITH: [(&str, &str); 12] = [
     ("AWS::Cognito::UserPool", "UserPoolId"),
     // https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_DeleteLoadBalancer.html
     ("AWS::ElasticLoadBalancingV2::Listener", "LoadBalancerArn"),
+    ("AWS::ElasticLoadBalancingV2::ListenerCertificate", "ListenerArn"),
     ("AWS::ElasticLoadBalancingV2::ListenerRule", "ListenerArn"),
     // https://docs.aws.amazon.com/lambda/latest/api/API_DeleteFunction.html
     ("AWS::Lambda::Alias", "FunctionName"),

@@ -29,7 +29,7 @@ pub struct Registered {
     pub setting: Option<Setting>,
     /// The properties that steer its delete, and that AWS does not store. See [`crate::delete_options`].
     pub delete_options: Vec<&'static str>,
-    /// IAM actions of the read handler, for a type with one of these two.
+    /// IAM actions of the read handler, for a type with `created`, a `setting` or a [unique ID](crate::unique_ids).
     pub reads: Vec<&'static str>,
     /// IAM actions of the delete handler; without a list there is no such handler.
     pub actions: Option<Vec<&'static str>>,

@@ -22,8 +22,9 @@ fn an_entry_is_unique_not_empty_and_in_the_registry() {
 fn a_provider_needs_rights() {
     for entry in all() {
         let calls = matches!(entry.method, Method::Provider | Method::CustomResource);
-        let may_call =
-            calls || entry.guard.is_some() || entry.has_blockers || delete_options::for_type(entry.name).next().is_some();
+        // Ebb does a part of such a delete itself, and the note says which.
+        let is_forced = delete_options::for_type(entry.name).next().is_some() || !entry.note.is_empty();
+        let may_call = calls || entry.guard.is_some() || entry.has_blockers || is_forced;
         assert!(if entry.actions.is_empty() { !calls } else { may_call }, "{}", entry.name);
         assert!(entry.actions.is_sorted_by(|a, b| a < b), "{}: its actions are not sorted", entry.name);
     }

@@ -108,6 +108,20 @@ async fn a_route_that_leads_elsewhere_now_stays() {
     }
 }
 
+/// The delete would give the VPC the default options, whichever it has. Cloud Control reads the options that it has now.
+#[tokio::test]
+async fn a_vpc_that_stays_keeps_the_dhcp_options_of_others() {
+    let properties = json!({ "DhcpOptionsId": "dopt-1", "VpcId": "vpc-1" });
+    let mut bench = Bench::new("AWS::EC2::VPCDHCPOptionsAssociation", "dopt-1|vpc-1", properties);
+    bench.parent_stays = true;
+    let has = |options: &str| {
+        let model = json!({ "DhcpOptionsId": options, "VpcId": "vpc-1" }).to_string();
+        Script::new().json(&["GetResource "], 200, json!({ "ResourceDescription": { "Properties": model } }))
+    };
+    assert!(matches!(bench.next(has("dopt-2")).await, Ok(Progress::Skipped { reason: Code::Changed, .. })));
+    assert_eq!(bench.next(has("dopt-1").cloud_control_deletes()).await, Ok(Progress::DELETED));
+}
+
 #[tokio::test]
 async fn a_role_with_another_unique_id_is_not_the_recorded_one() {
     let answer = "<Role><Path>/</Path><RoleName>app</RoleName><RoleId>AROA2</RoleId><Arn>a</Arn><CreateDate>2020-01-01T00:00:00Z</CreateDate></Role>";
@@ -116,6 +130,21 @@ async fn a_role_with_another_unique_id_is_not_the_recorded_one() {
     bench.resource.attributes = json!({ "RoleId": "AROA1" }).as_object().cloned().unwrap();
     let refused = bench.next(Script::new().query(&["GetRole"], "GetRole", answer)).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
+}
+
+#[tokio::test]
+async fn an_equal_policy_stays_in_a_role_that_someone_has_created_again() {
+    let [.., (resource_type, id, mut properties, reads, removes)] = settings();
+    properties["PolicyDocument"] = allow("s3:GetObject");
+    let mut bench = Bench::new(resource_type, id, properties);
+    bench.parent_stays = true;
+    bench.inventory.add_with_attributes("AWS::IAM::Role", "app", &json!({ "RoleId": "AROA1" }));
+    let in_role = |id: &str| {
+        let role = format!("<Role><RoleId>{id}</RoleId></Role>");
+        reads(Script::new(), &allow("s3:GetObject").to_string()).query(&["GetRole&", "RoleName=app"], "GetRole", &role)
+    };
+    assert!(matches!(bench.next(in_role("AROA2")).await, Ok(Progress::Skipped { reason: Code::Changed, .. })));
+    assert_eq!(bench.next(in_role("AROA1").query(removes, "DeleteRolePolicy", "")).await, Ok(Progress::DELETED));
 }
 
 #[tokio::test]

@@ -94,6 +94,7 @@ clients! {
         s3vectors: aws_sdk_s3vectors,
         scheduler: aws_sdk_scheduler,
         servicediscovery: aws_sdk_servicediscovery,
+        waf: aws_sdk_wafv2,
     }
 }
 

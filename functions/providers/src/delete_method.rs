@@ -1,7 +1,7 @@
 //! Chooses what deletes a resource. A type's own provider serves it whoever created the resource, because only the provider takes
 //! final snapshots, empties containers and calls other regions. Cloud Control deletes the other types.
 
-use ebb_catalog::{Method, cannot_delete, is_third_party, is_unknown, registry};
+use ebb_catalog::{Method, cannot_delete, is_third_party, is_unknown, refusals, registry};
 use ebb_model::provider::snapshot;
 use ebb_model::{Code, DeleteError, Options, ProvisionedBy, Resource};
 
@@ -10,8 +10,8 @@ use crate::call::ProviderError;
 const ALLOW_IT: &str = "set the stack parameter ExtraDeletePolicyArn to a managed policy with the permissions for it";
 
 /// What deletes a resource, or why nothing can delete it. With `extra_policy`, the worker has more permissions than the
-/// installation gives it, so it may delete unknown types and those of third parties. No option of the request changes the method.
-pub(crate) fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
+/// installation gives it, so it may delete unknown types and those of third parties.
+pub(crate) fn delete_method(resource: &Resource, options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
     let name = resource.resource_type.as_str();
     if let Some(why) = snapshot::unsupported(resource) {
         return Err(DeleteError::fatal(Code::FinalSnapshotUnsupported, why));
@@ -32,6 +32,13 @@ pub(crate) fn delete_method(resource: &Resource, _options: &Options, extra_polic
     }
     if let Some(why) = cannot_delete(name) {
         return no_provider(why);
+    }
+    match refusals::find(name, &resource.properties) {
+        Some(rule) if !rule.is_protection => return no_provider(rule.why),
+        Some(rule) if !options.remove_protection => {
+            return Err(DeleteError::fatal(Code::Protected, format!("by the stack's state, {}", rule.why)));
+        }
+        _ => {}
     }
     if is_third_party(name) && !extra_policy {
         return no_provider(ALLOW_IT);

@@ -2,6 +2,7 @@
 //! created the resource.
 
 mod created_by;
+mod unique_ids;
 
 use ebb_catalog::{Match, Method, Type};
 use ebb_model::{ErrorKind, Progress, ProvisionedBy};
@@ -94,6 +95,11 @@ pub(crate) fn bench(sample: Sample) -> Bench {
     bench.resource.provisioned_by = sample.by;
     if sample.name == "AWS::Route53::RecordSetGroup" {
         bench.resource.properties.insert("RecordSets".into(), json!([{ "Name": "api.example.com", "Type": "A" }]));
+    }
+    if sample.name == "AWS::ElasticLoadBalancingV2::ListenerCertificate" {
+        let certificate = physical_id("AWS::CertificateManager::Certificate");
+        bench.resource.properties.insert("Certificates".into(), json!([{ "CertificateArn": certificate }]));
+        bench.resource.properties.insert("ListenerArn".into(), physical_id("AWS::ElasticLoadBalancingV2::Listener").into());
     }
     if sample.name.starts_with("AWS::Glue::") {
         bench.resource.properties.remove("Name");

@@ -1,6 +1,7 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
 use ebb_catalog::registry;
+use ebb_model::cdkd::identity;
 use ebb_model::cdkd::resource::Masked;
 use ebb_model::{Code, ProvisionedBy, Resource, is_masked};
 use serde_json::Value;
@@ -33,6 +34,13 @@ pub(crate) fn optional<'r>(r: &'r Resource, name: &str) -> Result<Option<&'r str
         ));
     }
     Ok(r.address(name)?)
+}
+
+/// Returns the IDs in the recorded list `name`, or skips the resource if the list is missing, or an item is masked or unresolved.
+pub(crate) fn members<'r>(r: &'r Resource, name: &str) -> Result<Vec<&'r str>> {
+    let items = r.properties.get(name).and_then(Value::as_array);
+    let ids = items.and_then(|items| items.iter().map(identity::member).collect());
+    ids.ok_or_else(|| ProviderError::missing(&format!("usable {name}")))
 }
 
 /// A whole number, which cdkd records as a number or as a text.

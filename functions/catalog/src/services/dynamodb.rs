@@ -6,7 +6,13 @@ const NOT_REPLICATED: Match = "ValidationException~until all writes are replicat
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::DynamoDB::GlobalTable")
         .same_as("AWS::DynamoDB::Table")
-        .provider(&["dynamodb:DeleteTable", "dynamodb:DeleteTableReplica", "dynamodb:DescribeTable", "dynamodb:UpdateTable"])
+        .provider(&[
+            "dynamodb:DeleteGlobalTableWitness",
+            "dynamodb:DeleteTable",
+            "dynamodb:DeleteTableReplica",
+            "dynamodb:DescribeTable",
+            "dynamodb:UpdateTable",
+        ])
         .compared()
         .duration(3 * MINUTE, 10 * MINUTE)
         .guard(Guard::DeletionProtection)

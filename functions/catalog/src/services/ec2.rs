@@ -221,6 +221,11 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EC2::VPCPeeringConnection").duration(5, 15),
     Type::new("AWS::EC2::VPNConnection").duration(2 * MINUTE, 5 * MINUTE),
     Type::new("AWS::EC2::VPNGateway").duration(10, 40),
+    Type::new("AWS::EC2::VPNGatewayRoutePropagation")
+        .physical_id(PhysicalId::Members { of: "VpnGatewayId", list: "RouteTableIds" })
+        .calls(&["ec2:DescribeRouteTables", "ec2:DisableVgwRoutePropagation"])
+        .gone(&["InvalidRouteTableID.NotFound"])
+        .note("the propagation is switched off in each recorded route table"),
     Type::new("AWS::EC2::Volume")
         .provider(&[
             "ec2:CreateSnapshot",

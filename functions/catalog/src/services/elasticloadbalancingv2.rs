@@ -4,6 +4,12 @@ pub(super) const TYPES: &[Type] = &[
         .duration(1, 3)
         .gone(&["ListenerNotFound", "ListenerNotFoundException", "LoadBalancerNotFound"])
         .retry(&[("ResourceInUse", 5, 2 * MINUTE)]),
+    Type::new("AWS::ElasticLoadBalancingV2::ListenerCertificate")
+        .physical_id(PhysicalId::Members { of: "ListenerArn", list: "Certificates" })
+        .provider(&["elasticloadbalancing:RemoveListenerCertificates"])
+        .always()
+        .gone(&["ListenerNotFound", "ListenerNotFoundException"])
+        .note("its certificates are removed from the listener"),
     Type::new("AWS::ElasticLoadBalancingV2::LoadBalancer")
         .provider(&[
             "elasticloadbalancing:DeleteLoadBalancer",

@@ -126,4 +126,9 @@ pub(super) const TYPES: &[Type] = &[
     entry("AWS::IAM::UserToGroupAddition", &["iam:RemoveUserFromGroup"])
         .physical_id(PhysicalId::Nothing)
         .note("its users leave the group"),
+    Type::new("AWS::IAM::VirtualMFADevice")
+        .calls(&["iam:DeactivateMFADevice"])
+        .gone(GONE)
+        .retry(BUSY)
+        .note("it is deactivated for its recorded users first"),
 ];

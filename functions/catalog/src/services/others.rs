@@ -41,6 +41,8 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Connect::DataTable").holds_data(),
     Type::new("AWS::Connect::Instance").holds_data().contains(&["AWS::Connect::DataTable"]),
     Type::new("AWS::CustomerProfiles::Domain").holds_data(),
+    // A built-in one, such as `_order`, stays in its domain.
+    Type::new("AWS::CustomerProfiles::ObjectType").read_when_gone(),
     Type::new("AWS::DataExchange::DataSet").holds_data(),
     Type::new("AWS::DAX::Cluster").duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
     Type::new("AWS::DirectoryService::MicrosoftAD").holds_data(),
@@ -165,6 +167,9 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::SecurityLake::DataLake").has_blockers().note("its bucket stays, and is listed as a leftover"),
     Type::new("AWS::SES::ContactList").holds_data(),
     Type::new("AWS::SES::MailManagerArchive").holds_data(),
+    // Systems Manager still answers for the parts of a maintenance window that is deleted.
+    Type::new("AWS::SSM::MaintenanceWindowTarget").read_when_gone(),
+    Type::new("AWS::SSM::MaintenanceWindowTask").read_when_gone(),
     Type::new("AWS::StorageGateway::Tape").holds_data(),
     Type::new("AWS::StorageGateway::Volume").holds_data(),
     Type::new("AWS::Synthetics::Canary").has_blockers().duration(20, 90),
@@ -183,7 +188,24 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::WAFv2::IPSet").duration(3, 15),
     Type::new("AWS::WAFv2::RuleGroup").duration(3, 15),
     Type::new("AWS::WAFv2::WebACL").duration(3, 30),
-    Type::new("AWS::WAFv2::WebACLAssociation").duration(5, 30),
+    // WAF asks the service of the protected resource, so it needs the rights of the type's read handler.
+    Type::new("AWS::WAFv2::WebACLAssociation")
+        .calls(&[
+            "amplify:GetWebACLForResource",
+            "amplifygen3:GetWebACLForResource",
+            "apprunner:DescribeWebAclForService",
+            "appsync:GetWebACLForResource",
+            "bedrock-agentcore:GatewayGetWebACLForResource",
+            "cognito-idp:GetWebACLForResource",
+            "ec2:GetVerifiedAccessInstanceWebAcl",
+            "elasticloadbalancing:GetLoadBalancerWebACL",
+            "wafv2:GetWebACL",
+            "wafv2:GetWebACLForResource",
+        ])
+        .duration(5, 30)
+        .gone(&["WAFNonexistentItemException"])
+        .read_when_gone()
+        .note("a resource that stays and has another web ACL by now keeps that"),
     Type::new("AWS::Wisdom::KnowledgeBase").holds_data(),
     Type::new("AWS::WorkSpaces::Workspace").holds_data().duration(5 * MINUTE, 15 * MINUTE),
     Type::new("AWS::WorkspacesInstances::Volume").holds_data(),

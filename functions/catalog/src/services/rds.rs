@@ -95,11 +95,13 @@ pub(super) const TYPES: &[Type] = &[
     .snapshot_by_default(),
     Type::new("AWS::RDS::DBProxy")
         .provider(&["rds:DeleteDBProxy", "rds:DescribeDBProxies"])
+        .compared()
         .duration(MINUTE, 4 * MINUTE)
         .gone(&["DBProxyNotFoundFault"])
         .retry(&[("InvalidDBProxyStateFault", 10, 15 * MINUTE)]),
     Type::new("AWS::RDS::DBProxyEndpoint")
         .provider(&["rds:DeleteDBProxyEndpoint", "rds:DescribeDBProxyEndpoints"])
+        .compared()
         .duration(MINUTE, 4 * MINUTE)
         .gone(&["DBProxyEndpointNotFoundFault", "DBProxyNotFoundFault"])
         .retry(&[("InvalidDBProxyEndpointStateFault", 10, 10 * MINUTE), ("InvalidDBProxyStateFault", 10, 10 * MINUTE)]),

@@ -15,6 +15,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::S3Tables::Table")
         .holds_data()
         .provider(&["s3tables:DeleteTable", "s3tables:GetTable"])
+        .compared()
         .duration(2, 6)
         .gone(GONE)
         .retry(&[("ConflictException", 3, MINUTE)])

@@ -47,6 +47,11 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         },
         names: names.iter().map(|name| folded(resource_type, name)).collect(),
     };
+    if let PhysicalId::Members { of, list } = meaning {
+        let Some(whole) = row.properties.get(of).and_then(member) else { return Vec::new() };
+        let members = row.properties.get(list).into_iter().flat_map(json::items).filter_map(member);
+        return members.map(|member| identity([short(whole), short(member)].into(), whole)).collect();
+    }
     if let Some(properties) = ebb_catalog::part_of(resource_type) {
         let is_named = meaning == PhysicalId::PolicyName;
 
@@ -86,6 +91,11 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
     vec![identity(names, id)]
 }
 
+/// Returns the ID in a recorded text, or in the item of a listener's certificates. Returns `None` if it is masked or unresolved.
+pub fn member(value: &Value) -> Option<&str> {
+    value.get("CertificateArn").unwrap_or(value).as_str().filter(|id| !id.is_empty() && !is_masked(id))
+}
+
 /// The hashes of [`identities`], which lists and marks store.
 pub fn identity_hashes(row: &Row, region: &str) -> BTreeSet<Hash> {
     identities(row, region).iter().map(Identity::hash).collect()
@@ -106,6 +116,12 @@ impl crate::Resource {
     /// The ID that AWS never uses again, if the record has it.
     pub fn unique_id(&self) -> Option<&str> {
         unique_id_among(&self.resource_type, &self.attributes)
+    }
+
+    /// Says whether the record has an ID that AWS never uses again, as a text or as a number.
+    pub fn has_unique_id(&self) -> bool {
+        let attribute = ebb_catalog::unique_ids::attribute(&self.resource_type);
+        attribute.and_then(|name| self.attributes.get(name)).and_then(super::unique_id::as_text).is_some()
     }
 }
 
@@ -323,6 +339,25 @@ mod tests {
             assert_eq!(identity.is_in(r#"{"physicalId": "MYDATA""#), is_same, "{resource_type}");
             assert!(identity.is_in(r#"{"physicalId": "MyData""#), "{resource_type}");
         }
+    }
+
+    /// AWS accepts a certificate that the listener has already, so all previews on a shared load balancer can record the same one.
+    #[test]
+    fn what_two_records_add_to_the_same_resource_is_the_same_whatever_their_ids_are() {
+        let added = |id, listener: &str, certificate: &str| {
+            let properties = json!({"ListenerArn": listener, "Certificates": [{"CertificateArn": certificate}]});
+            ("AWS::ElasticLoadBalancingV2::ListenerCertificate", id, properties)
+        };
+        assert!(are_same(added("Second-1", "https", "wildcard"), added("Second-2", "https", "wildcard")));
+        assert!(!are_same(added("Second-1", "https", "wildcard"), added("Second-1", "https", "shop")));
+        assert!(!are_same(added("Second-1", "https", "wildcard"), added("Second-1", "other", "wildcard")));
+        assert!(!are_same(added("Second-1", "https", "***"), added("Second-2", "https", "***")));
+        let routes = |id, table: &str| {
+            ("AWS::EC2::VPNGatewayRoutePropagation", id, json!({"VpnGatewayId": "vgw-1", "RouteTableIds": [table]}))
+        };
+        assert!(
+            are_same(routes("A-1", "rtb-1"), routes("B-2", "rtb-1")) && !are_same(routes("A-1", "rtb-1"), routes("A-1", "rtb-2"))
+        );
     }
 
     #[test]

@@ -21,6 +21,10 @@ pub fn cannot_be_taken(what: &str) -> String {
 }
 
 /// Whether the template keeps the automated backups of a database. AWS deletes them with the database by default.
+/// cdkd records a text as the template has it, and reads it in any case.
 pub fn keeps_backups(properties: &Map<String, Value>) -> bool {
-    properties.get("DeleteAutomatedBackups").is_some_and(|value| *value == false || *value == "false")
+    match properties.get("DeleteAutomatedBackups") {
+        Some(Value::String(text)) => text.eq_ignore_ascii_case("false"),
+        other => other == Some(&Value::Bool(false)),
+    }
 }

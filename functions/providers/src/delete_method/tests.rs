@@ -84,3 +84,29 @@ fn only_the_provider_deletes_a_resource_that_needs_a_snapshot() {
         assert!(!can_fall_back(&resource), "{}", entry.name);
     }
 }
+
+#[tokio::test]
+async fn a_recorded_protection_without_a_switch_refuses_until_the_request_removes_protections() {
+    let properties = json!({"OntapConfiguration": {"SnaplockConfiguration": {"SnaplockType": "ENTERPRISE"}}});
+    let mut bench = Bench::new("AWS::FSx::Volume", "fsvol-1", properties);
+    assert!(matches!(bench.preflight(&Script::new()).await, Preflight::Refuses { reason: Code::Protected, .. }));
+    assert_eq!(bench.next(Script::new()).await.unwrap_err().reason, Code::Protected);
+    bench.run.options.remove_protection = true;
+    assert_eq!(bench.preflight(&Script::new()).await, Preflight::Clear);
+    assert_eq!(bench.next(Script::new().cloud_control_deletes()).await, Ok(ebb_model::Progress::DELETED));
+}
+
+#[tokio::test]
+async fn no_option_sends_settings_that_others_share_to_cloud_control() {
+    let settings = |properties| {
+        let mut bench = Bench::new("AWS::LakeFormation::DataLakeSettings", "123456789012|1", properties);
+        bench.resource.provisioned_by = BY_CLOUD_CONTROL;
+        (bench.run.options.remove_protection, bench.run.options.delete_data) = (true, true);
+        bench
+    };
+    let mut shared = settings(json!({"MutationType": "APPEND"}));
+    assert!(matches!(shared.preflight(&Script::new()).await, Preflight::Refuses { reason: Code::NoProvider, .. }));
+    assert_eq!(shared.next(Script::new()).await.unwrap_err().reason, Code::NoProvider);
+    let own = settings(json!({"MutationType": "REPLACE"})).next(Script::new().cloud_control_deletes()).await;
+    assert_eq!(own, Ok(ebb_model::Progress::DELETED));
+}

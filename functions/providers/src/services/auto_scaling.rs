@@ -71,10 +71,12 @@ async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Block
     Ok(Vec::new())
 }
 
-/// Reads when the group was created, for the comparison with its record.
+/// Reads the group's creation time and its ARN, which has an ID that AWS never uses again, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    let found = describe(name(r, cx)?, cx).await?;
-    Ok(Current::created(found.and_then(|group| millis(group.created_time()?))))
+    let Some(group) = describe(name(r, cx)?, cx).await? else { return Ok(Current::default()) };
+    // Cloud Control has another name for the attribute than cdkd's own provider.
+    let attribute = if r.has_unique_id() { "Arn" } else { "AutoScalingGroupARN" };
+    Ok(Current::unique(group.created_time().and_then(millis), attribute, group.auto_scaling_group_arn().unwrap_or_default()))
 }
 
 /// Returns the group's level of deletion protection, or `None` if none prevents the delete.

@@ -27,6 +27,18 @@ pub(crate) async fn listener(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.elb().delete_listener().listener_arn(arn(r, "listener/", cx)?).send().await.deleted()
 }
 
+/// Removes the recorded certificates from the recorded listener. The physical ID is made up, and names nothing in AWS.
+pub(crate) async fn listener_certificate(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let listener = required(r, "ListenerArn")?;
+    same_region(listener, cx)?;
+    for certificate in crate::ids::members(r, "Certificates")? {
+        cx.fence.check().await?;
+        let remove = cx.aws.elb().remove_listener_certificates().listener_arn(listener);
+        remove.certificates(Certificate::builder().certificate_arn(certificate).build()).send().await?;
+    }
+    Ok(Progress::DELETED)
+}
+
 /// Deletes a load balancer, without waiting for its network interfaces.
 pub(crate) async fn load_balancer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.elb().delete_load_balancer().load_balancer_arn(arn(r, "loadbalancer/", cx)?).send().await.deleted()

@@ -35,6 +35,9 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool, DeleteErro
     if r.resource_type == "AWS::AppConfig::HostedConfigurationVersion" {
         return super::app_config::versions::exists(r, cx).await.map_err(|error| classified(error, cx.known));
     }
+    if super::ec2::route_propagation::has_made_up_id(r) {
+        return super::ec2::route_propagation::exists(r, cx).await.map_err(|error| classified(error, cx.known));
+    }
     let answer = if cx.known.method == Method::Provider && !ends_in_cloud_control {
         by_service(r, cx).await.map_err(|error| classified(error, cx.known))
     } else {

@@ -3,6 +3,7 @@
 
 pub(super) mod current;
 pub(super) mod group;
+pub(super) mod mfa_device;
 pub(super) mod policy;
 pub(super) mod role;
 pub(super) mod user;

@@ -59,6 +59,7 @@ cfg_select! {
         mod scheduler;
         mod service_discovery;
         mod synthetics;
+        mod waf;
     }
     _ => {}
 }
@@ -112,7 +113,7 @@ macro_rules! functions {
             }
         }
 
-        /// Reads when AWS created a resource whose name another one can get later, or the value of a setting.
+        /// Reads the unique ID or the age of a resource whose name another one can get later, or the value of a setting.
         pub(crate) fn current<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Current> {
             match r.resource_type.as_str() {
                 $($($(#[$built] $name => Some(Box::pin($current(r, cx))),)?)*)*
@@ -183,6 +184,7 @@ functions! {
         "AWS::EC2::VPCEndpoint" => delete(ec2::endpoint::endpoint);
         "AWS::EC2::VPCEndpointService" => blockers(ec2::endpoint_service::connections);
         "AWS::EC2::VPCGatewayAttachment" => delete(ec2::gateway::attachment) blockers(ec2::gateway::public_addresses);
+        "AWS::EC2::VPNGatewayRoutePropagation" => force(ec2::route_propagation::disable);
         "AWS::EC2::Volume" => delete(ec2::volume::volume) blockers(ec2::volume::blockers);
         "AWS::Events::EventBus" => delete(events::event_bus) current(events::current_bus) contents(events::bus_contents);
         "AWS::Events::Rule" => delete(events::rule);
@@ -191,10 +193,11 @@ functions! {
         "AWS::IAM::InstanceProfile" => delete(iam::role::instance_profile) current(iam::current::instance_profile);
         "AWS::IAM::ManagedPolicy" =>
             delete(iam::policy::managed_policy) current(iam::current::managed_policy) blockers(iam::policy::users);
-        "AWS::IAM::Policy" => delete(iam::policy::policy) current(iam::current::policy);
+        "AWS::IAM::Policy" => delete(iam::policy::policy) current(iam::current::policy_of_own);
         "AWS::IAM::Role" => delete(iam::role::role) current(iam::current::role) blockers(iam::role::profiles);
         "AWS::IAM::User" => delete(iam::user::user) current(iam::current::user) blockers(iam::user::keys_that_stay);
         "AWS::IAM::UserToGroupAddition" => delete(iam::group::user_to_group_addition);
+        "AWS::IAM::VirtualMFADevice" => force(iam::mfa_device::deactivate);
         "AWS::KMS::Alias" => delete(kms::alias);
         "AWS::KMS::Key" => delete(kms::key) blockers(kms::grants);
         "AWS::KMS::ReplicaKey" => force(kms::replica_key);
@@ -281,6 +284,7 @@ functions! {
         "AWS::ElastiCache::ServerlessCache" => force(elasticache::serverless::with_snapshot);
         "AWS::ElastiCache::SubnetGroup" => delete(elasticache::subnet_group) blockers(elasticache::clusters_in_group);
         "AWS::ElasticLoadBalancingV2::Listener" => delete(elb::listener);
+        "AWS::ElasticLoadBalancingV2::ListenerCertificate" => delete(elb::listener_certificate);
         "AWS::ElasticLoadBalancingV2::LoadBalancer" => delete(elb::load_balancer) protection(elb);
         "AWS::ElasticLoadBalancingV2::TargetGroup" => delete(elb::target_group) blockers(elb::load_balancers);
         "AWS::FSx::FileSystem" => delete(fsx::file_system);
@@ -310,8 +314,8 @@ functions! {
             delete(rds::database::delete) current(rds::database::current) blockers(rds::members::blockers) protection(rds::database);
         "AWS::RDS::DBInstance" =>
             delete(rds::database::delete) current(rds::database::current) blockers(rds::quota::blockers) protection(rds::database);
-        "AWS::RDS::DBProxy" => delete(rds::proxy::proxy);
-        "AWS::RDS::DBProxyEndpoint" => delete(rds::proxy::endpoint);
+        "AWS::RDS::DBProxy" => delete(rds::proxy::proxy) current(rds::proxy::current);
+        "AWS::RDS::DBProxyEndpoint" => delete(rds::proxy::endpoint) current(rds::proxy::current_endpoint);
         "AWS::RDS::DBProxyTargetGroup" => delete(rds::proxy::target_group);
         "AWS::RDS::DBSubnetGroup" => delete(rds::subnet_group::subnet_group) blockers(rds::subnet_group::databases);
         "AWS::Redshift::Cluster" => delete(redshift::cluster) current(redshift::current) blockers(redshift::pause);
@@ -320,7 +324,7 @@ functions! {
         "AWS::Route53::RecordSetGroup" => delete(route53::record_set_group::delete);
         "AWS::S3Express::DirectoryBucket" => delete(s3::emptying::delete) contents(s3::emptying::contents);
         "AWS::S3Tables::Namespace" => delete(s3_tables::namespace) blockers(s3_tables::namespace::tables);
-        "AWS::S3Tables::Table" => delete(s3_tables::table);
+        "AWS::S3Tables::Table" => delete(s3_tables::table) current(s3_tables::current_table);
         "AWS::S3Tables::TableBucket" =>
             delete(s3_tables::table_bucket) current(s3_tables::current) contents(s3_tables::table_bucket_contents);
         "AWS::S3Vectors::VectorBucket" =>
@@ -342,6 +346,7 @@ functions! {
             delete(service_discovery::service) current(service_discovery::current) blockers(service_discovery::blockers::instances);
         "AWS::Synthetics::Canary" => blockers(synthetics::left_behind);
         "AWS::Timestream::Database" => blockers(only_if_empty::timestream_database);
+        "AWS::WAFv2::WebACLAssociation" => current(waf::current_association);
         "Custom::AWSCDK-EKS-Cluster" => blockers(eks::blockers);
         "Ebb::ElastiCache::ServerlessCacheSnapshot" => delete(leftovers::copies::delete) current(leftovers::copies::current);
         "Ebb::ElastiCache::Snapshot" => delete(leftovers::copies::delete) current(leftovers::copies::current);

@@ -17,10 +17,11 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     then_delete(saved(r, cx), by_cloud_control(r, cx), r, cx).await
 }
 
-/// Reads when the cluster was created, for the comparison with its record.
+/// Reads the cluster's creation time and namespace, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.redshift().describe_clusters().cluster_identifier(&r.physical_id).send().await?;
-    Ok(Current::created(found.clusters().first().and_then(|cluster| cluster.cluster_create_time()).and_then(millis)))
+    let Some(cluster) = found.clusters().first() else { return Ok(Current::default()) };
+    Ok(Current::identified(r, cluster.cluster_create_time().and_then(millis), cluster.cluster_namespace_arn()))
 }
 
 /// Returns a blocker if the cluster needs a final snapshot and is paused.

@@ -46,6 +46,17 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await.deleted()
 }
 
+/// Reads the creation time and the ARN of the table that has the recorded name. AWS never uses a table's ARN again, so there is
+/// nothing to compare if that is the recorded ID.
+pub(crate) async fn current_table(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    if !r.physical_id.contains('|') {
+        return Ok(Current::default());
+    }
+    let [bucket, namespace, name] = parts(r, "tableBucketARN|namespace|name", cx)?;
+    let found = cx.aws.s3tables().get_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await?;
+    Ok(Current::identified(r, millis(found.created_at()), Some(found.table_arn())))
+}
+
 /// Reads the namespace or the table, only to fail if it does not exist.
 pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let id = r.physical_id.as_str();

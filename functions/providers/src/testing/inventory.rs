@@ -28,6 +28,12 @@ impl TestInventory {
         let row = json!({ "resourceType": resource_type, "physicalId": physical_id, "properties": properties });
         self.rows.push(Row::alone(format!("\"It\":{row}").as_bytes(), "It").unwrap());
     }
+
+    /// Adds a resource that stays, with these attributes.
+    pub(crate) fn add_with_attributes(&mut self, resource_type: &str, physical_id: &str, attributes: &Value) {
+        self.add_row(resource_type, physical_id, &json!({}), Course::Stays);
+        self.rows.last_mut().unwrap().attributes = attributes.as_object().unwrap().clone();
+    }
 }
 
 #[async_trait]

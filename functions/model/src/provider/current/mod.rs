@@ -6,8 +6,9 @@ mod same_value;
 use serde_json::Value;
 
 use crate::cdkd::state::Proof;
+use crate::cdkd::unique_id;
 use crate::time::words;
-use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked, text};
+use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, text};
 
 /// The clocks of a service and of S3 may differ by this much.
 const CLOCKS_DIFFER: Millis = 60_000;
@@ -43,10 +44,9 @@ impl Current {
         Current { unique_id: attribute.zip(id.map(str::to_owned)), ..Current::created(at) }
     }
 
-    /// Returns an answer for a type whose unique ID is its time of creation in whole seconds: `2026-11-21T03:04:05Z`.
+    /// Returns an answer for a type whose unique ID is its time of creation.
     pub fn identified_by_time(resource: &Resource, at: Option<Millis>) -> Self {
-        let id = at.map(|at| text::iso(at - at % 1000).replace(".000Z", "Z"));
-        Current::identified(resource, at, id.as_deref())
+        Current::identified(resource, at, at.map(text::iso).as_deref())
     }
 
     /// Returns an answer with the value of a setting in each place where it is set.
@@ -72,7 +72,8 @@ impl Current {
     pub fn prove(&self, resource: &Resource) -> Result<(), DeleteError> {
         let Some(remnant) = resource.remnant.as_ref().filter(|remnant| remnant.proof != Proof::NotNeeded) else { return Ok(()) };
         let is_dated = self.created_at.is_some() && remnant.recorded_at.is_some();
-        if is_dated || self.has_token_of(resource) || !self.values.is_empty() {
+        let has_its_id = self.has_token_of(resource) || self.has_recorded_id(resource) == Some(true);
+        if is_dated || has_its_id || !self.values.is_empty() {
             return Ok(());
         }
         let message = "nothing shows that the resource with this name is still the one that cdkd created";
@@ -84,17 +85,19 @@ impl Current {
         let Some(Proof::Needed { token: Some(token) }) = resource.remnant.as_ref().map(|remnant| &remnant.proof) else {
             return false;
         };
-        self.unique_id.as_ref().is_some_and(|(_, id)| !id.is_empty() && id == token)
+        self.unique_id.as_ref().is_some_and(|(_, id)| !id.is_empty() && unique_id::agree(id, token))
+    }
+
+    /// Says whether its unique ID is the recorded one, or returns `None` if the two cannot be compared.
+    pub fn has_recorded_id(&self, resource: &Resource) -> Option<bool> {
+        let (attribute, id) = self.unique_id.as_ref().filter(|(_, id)| !id.is_empty())?;
+        unique_id::compare(&unique_id::as_text(resource.attributes.get(*attribute)?)?, id)
     }
 
     /// Refuses a resource that has another unique ID than the recorded one. If the IDs cannot be compared, it refuses one that
     /// AWS has created after `deployed_at` and a margin. A `deployed_at` of 0 is unknown, and refuses nothing.
     pub fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
-        let recorded = |(attribute, id): &(&str, String)| {
-            let recorded = resource.attributes.get(*attribute)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))?;
-            Some(recorded == id)
-        };
-        let why = match self.unique_id.as_ref().and_then(recorded) {
+        let why = match self.has_recorded_id(resource) {
             Some(true) => return Ok(()),
             Some(false) => "its unique id is not the recorded one".to_owned(),
             None => match self.created_at.filter(|at| deployed_at > 0 && *at > deployed_at + margin(resource)) {
@@ -182,6 +185,15 @@ mod tests {
         let function = Resource { remnant: Some(remnant), ..resource("AWS::Lambda::Function", json!({}), json!({})) };
         let proved = |at| Current::unique(None, "", &token(at)).prove(&function).map_err(|error| error.reason);
         assert_eq!((proved(5), proved(6)), (Ok(()), Err(Code::Unproven.into())));
+    }
+
+    #[test]
+    fn the_recorded_id_proves_a_remnant_that_has_no_date() {
+        let remnant = crate::cdkd::state::Remnant::leftover("R", 9, Proof::Needed { token: None });
+        let pair = Resource { remnant: Some(remnant), ..resource("AWS::EC2::KeyPair", json!({}), json!({"KeyPairId": "key-1"})) };
+        let proved = |id| Current::identified(&pair, None, id).prove(&pair).map_err(|error| error.reason);
+        let unproven = Err(Code::Unproven.into());
+        assert_eq!([Some("key-1"), Some("key-2"), None].map(proved), [Ok(()), unproven.clone(), unproven]);
     }
 
     #[test]

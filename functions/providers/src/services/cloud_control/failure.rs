@@ -60,12 +60,9 @@ const TEXTS: Type = Type::new("")
 /// The messages of a container that AWS does not delete with its contents.
 const NOT_EMPTY: &[Match] = &["~is not empty", "~still contains images"];
 
-/// Decides by its code and message what a failed request means: the resource is gone, Ebb changes a property or sends a new
-/// request later, or the delete fails.
+/// Decides by its code and message what a failed request means: Ebb changes a property or sends a new request later, or the
+/// delete fails. `not_found.rs` decides about the code `NotFound`.
 pub(super) fn decide(code: &str, message: &str, r: &Resource, id: &Identifier, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
-    if code == "NotFound" {
-        return Ok(Progress::AlreadyGone);
-    }
     if let Some(answer) = super::change::after_failure(code, message, &state, cx) {
         return answer;
     }
@@ -112,6 +109,12 @@ pub(super) fn decide(code: &str, message: &str, r: &Resource, id: &Identifier, s
         }
         _ => Err(DeleteError { remedy: remedy(&call, &error.kind, cx.known, is_of_type), ..error }.into()),
     }
+}
+
+/// Sends a new request for three minutes, and then fails, after a "not found" for a resource that exists.
+pub(super) fn after_false_not_found(state: RequestState, cx: &Cx<'_>) -> DeleteResult {
+    let message = "Cloud Control's delete has not found the resource, but its read has. Something may still use it";
+    retry_or_fail("NotFound", DeleteError::fatal(Reason::aws("NotFound"), message), &for_seconds(10, 180), state, cx)
 }
 
 /// Whether a failure is the error that a type's rule names. The handler replaces the service's code by one of its own, so the

@@ -7,6 +7,7 @@ mod failure;
 pub(crate) mod forced;
 mod guard;
 mod identifier;
+mod not_found;
 pub(crate) mod protection;
 mod request_state;
 
@@ -70,7 +71,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match cx.with_delete_role(&r.resource_type, |role| delete.clone().set_role_arn(role).send()).await.map_err(CallError::from) {
         Ok(answer) => {
             let event = answered(answer.progress_event, "a progress event")?;
-            read(r, id, &event, state.running(answered(event.request_token(), "a request token")?, cx), cx)
+            read(r, id, &event, state.running(answered(event.request_token(), "a request token")?, cx), cx).await
         }
         Err(call) if call.is(&["ConcurrentOperationException"]) => match running_delete(r, id, cx).await? {
             Some(token) => Ok(state
@@ -124,7 +125,7 @@ async fn poll(r: &Resource, id: &Identifier, token: &str, state: RequestState, c
     let status = cx.aws.cloudcontrol().get_resource_request_status().request_token(token).send().await;
     // AWS knows a token for about a week. After that, Ebb sends a new request.
     match status.ignore(&["RequestTokenNotFoundException"])?.and_then(|answer| answer.progress_event) {
-        Some(event) => read(r, id, &event, RequestState { polls: state.polls + 1, ..state }, cx),
+        Some(event) => read(r, id, &event, RequestState { polls: state.polls + 1, ..state }, cx).await,
         None => Ok(state
             .without_request()
             .in_progress(poll_delay(0), "Cloud Control no longer knows the delete request: Ebb sends a new one")),
@@ -132,10 +133,13 @@ async fn poll(r: &Resource, id: &Identifier, token: &str, state: RequestState, c
 }
 
 /// Turns the progress event of a delete request into the result of the delete.
-fn read(r: &Resource, id: &Identifier, event: &ProgressEvent, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
+async fn read(r: &Resource, id: &Identifier, event: &ProgressEvent, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     match event.operation_status {
         Some(OperationStatus::Success) => Ok(change::deleted(&state, cx)),
         Some(OperationStatus::CancelComplete) => Err(ProviderError::fatal("CancelComplete", "the delete request was cancelled")),
+        Some(OperationStatus::Failed) if event.error_code == Some(HandlerErrorCode::NotFound) => {
+            not_found::confirm(r, state, cx).await
+        }
         Some(OperationStatus::Failed) => {
             let code = event.error_code.as_ref().map_or("GeneralServiceException", HandlerErrorCode::as_str);
             decide(code, event.status_message().unwrap_or_default(), r, id, state, cx)

@@ -1,9 +1,9 @@
-//! Global tables: Ebb deletes the scaling targets, then one replica after the other, then the table, and polls until the
+//! Global tables: Ebb deletes the scaling targets, then the replicas, then the table, and polls until the
 //! table is deleted. AWS refuses DeleteTable while a replica exists.
 
 use aws_sdk_dynamodb::types::{
-    BillingMode, DeleteReplicationGroupMemberAction, IndexStatus, ReplicaStatus, ReplicationGroupUpdate, TableDescription,
-    TableStatus,
+    BillingMode, DeleteGlobalTableWitnessGroupMemberAction, DeleteReplicationGroupMemberAction, GlobalTableWitnessGroupUpdate,
+    IndexStatus, MultiRegionConsistency, ReplicaStatus, ReplicationGroupUpdate, TableDescription, TableStatus, WitnessStatus,
 };
 
 use super::{describe, is_protected, name, protect};
@@ -78,26 +78,38 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// Removes one replica per call, after the previous one is deleted, and returns `None` when none is left.
-/// The replica of this region is the table itself.
+/// Removes one replica per call, after the previous one is deleted, and returns `None` when none is left. The replica of this
+/// region is the table itself. With strong consistency, AWS only removes all replicas and witnesses in one call:
+/// <https://github.com/go-to-k/cdkd/issues/8541>
 async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
-    let wait = |note: &'static str| Ok(Some(Progress::in_progress(Duration::from_secs(15), note)));
-    let changing = |status: Option<&ReplicaStatus>| matches!(status, Some(ReplicaStatus::Deleting | ReplicaStatus::Creating));
-    let mut first = None;
-    for replica in found.replicas().iter().filter(|r| r.region_name().is_some_and(|region| region != cx.aws.region())) {
-        if found.table_status == Some(TableStatus::Updating) || changing(replica.replica_status()) {
-            return wait("a replica is being removed");
-        }
-        first = first.or(replica.region_name());
+    let is_elsewhere = |region: Option<&str>| region.is_some_and(|region| region != cx.aws.region());
+    let replicas = Vec::from_iter(found.replicas().iter().filter(|replica| is_elsewhere(replica.region_name())));
+    let witnesses = Vec::from_iter(found.global_table_witnesses().iter().filter(|witness| is_elsewhere(witness.region_name())));
+    if replicas.is_empty() && witnesses.is_empty() {
+        return Ok(None);
     }
-    let Some(first) = first else { return Ok(None) };
-    let remove = DeleteReplicationGroupMemberAction::builder().region_name(first).build();
-    let remove = remove.map_err(|_| ProviderError::missing("replica region"))?;
+    let wait = Progress::in_progress(Duration::from_secs(15), "a replica is being removed");
+    let is_changing = found.table_status == Some(TableStatus::Updating)
+        || replicas.iter().any(|one| matches!(one.replica_status(), Some(ReplicaStatus::Deleting | ReplicaStatus::Creating)))
+        || witnesses.iter().any(|one| matches!(one.witness_status(), Some(WitnessStatus::Deleting | WitnessStatus::Creating)));
+    if is_changing {
+        return Ok(Some(wait));
+    }
+    let is_strong = found.multi_region_consistency == Some(MultiRegionConsistency::Strong) || !witnesses.is_empty();
+    let mut update = cx.aws.dynamodb().update_table().table_name(table);
+    for replica in replicas.iter().take(if is_strong { replicas.len() } else { 1 }) {
+        let remove = DeleteReplicationGroupMemberAction::builder().set_region_name(replica.region_name.clone()).build();
+        let remove = remove.map_err(|_| ProviderError::missing("replica region"))?;
+        update = update.replica_updates(ReplicationGroupUpdate::builder().delete(remove).build());
+    }
+    for witness in witnesses {
+        let remove = DeleteGlobalTableWitnessGroupMemberAction::builder().set_region_name(witness.region_name.clone()).build();
+        let remove = remove.map_err(|_| ProviderError::missing("witness region"))?;
+        update = update.global_table_witness_updates(GlobalTableWitnessGroupUpdate::builder().delete(remove).build());
+    }
     cx.fence.check().await?;
-    let update = cx.aws.dynamodb().update_table().table_name(table);
-    let update = update.replica_updates(ReplicationGroupUpdate::builder().delete(remove).build());
     update.send().await?;
-    wait("a replica is being removed")
+    Ok(Some(wait))
 }
 
 /// Deletes the scaling targets that the table can have. Returns `None` for a table that was deployed on-demand and still
@@ -210,6 +222,32 @@ mod tests {
         }
         assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
         script.assert_done();
+    }
+
+    #[tokio::test]
+    async fn all_replicas_of_a_strongly_consistent_table_are_removed_in_one_call() {
+        let found =
+            with(described("ACTIVE", &["us-east-2 ACTIVE", "us-west-2 ACTIVE"]), "MultiRegionConsistency", json!("STRONG"));
+        let script =
+            Script::new().json(DESCRIBE, 200, found).json(&[REMOVE, &["us-east-2", "us-west-2"]].concat(), 200, json!({}));
+        assert!(is_in_progress(&table().next(script).await));
+    }
+
+    #[tokio::test]
+    async fn a_witness_is_removed_with_the_replica_and_the_table_waits_for_it() {
+        let witnessed = |replicas: &[&str], status: &str| {
+            let witnesses = json!([{"RegionName": "us-west-2", "WitnessStatus": status}]);
+            Script::new().json(DESCRIBE, 200, with(described("ACTIVE", replicas), "GlobalTableWitnesses", witnesses))
+        };
+        let both = [REMOVE, &["us-east-2", r#""GlobalTableWitnessUpdates":[{"Delete":{"RegionName":"us-west-2"}}]"#]].concat();
+        let mut bench = table();
+        for script in [
+            witnessed(&["us-east-2 ACTIVE"], "ACTIVE").json(&both, 200, json!({})),
+            witnessed(&[], "DELETING"),
+            Script::new().json(DESCRIBE, 200, described("ACTIVE", &[])).json(DELETE, 200, json!({})),
+        ] {
+            assert!(is_in_progress(&bench.next(script).await));
+        }
     }
 
     #[tokio::test]

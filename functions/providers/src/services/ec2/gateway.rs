@@ -79,8 +79,8 @@ pub(crate) async fn public_addresses<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blo
 /// it starts with the kind of gateway.
 fn address(r: &Resource) -> Result<(Option<&str>, Option<&str>, &str)> {
     match parts(&r.physical_id) {
-        Some(["IGW", vpc]) => Ok((Some(required(r, "InternetGatewayId")?), None, vpc)),
-        Some(["VGW", vpc]) => Ok((None, Some(required(r, "VpnGatewayId")?), vpc)),
+        Some(["IGW" | "InternetGateway", vpc]) => Ok((Some(required(r, "InternetGatewayId")?), None, vpc)),
+        Some(["VGW" | "VPN", vpc]) => Ok((None, Some(required(r, "VpnGatewayId")?), vpc)),
         Some([id, vpc]) if id.starts_with("igw-") => Ok((Some(id), optional(r, "VpnGatewayId")?, vpc)),
         Some([id, vpc]) if id.starts_with("vgw-") => Ok((None, Some(id), vpc)),
         _ => Err(ProviderError::unreadable_id("gateway id|VPC id")),

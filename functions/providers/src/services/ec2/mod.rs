@@ -16,6 +16,7 @@ pub(super) mod nat_gateway;
 pub(super) mod network;
 pub(super) mod network_acl;
 mod owners;
+pub(super) mod route_propagation;
 pub(super) mod route_table;
 pub(super) mod security_group;
 pub(super) mod security_group_rule;

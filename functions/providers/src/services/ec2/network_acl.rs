@@ -89,14 +89,20 @@ pub(crate) async fn entry(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 fn address(r: &Resource) -> Result<(&str, i32, bool)> {
     if let [acl, number, egress, ..] = r.physical_id.split('|').collect::<Vec<_>>().as_slice()
         && !acl.is_empty()
-        && let (Ok(number), Ok(egress)) = (number.parse(), egress.parse())
+        && let (Ok(number), Ok(egress)) = (number.parse(), egress.to_ascii_lowercase().parse())
     {
         return Ok((acl, number, egress));
     }
     // A masked or unresolved direction would count as inbound, and the inbound rule with this number is another resource.
     optional(r, "Egress")?;
-    match (r.address("NetworkAclId")?, integer(r, "RuleNumber")) {
-        (Some(acl), Some(number)) => Ok((acl, number, r.flag("Egress"))),
+    let egress = match r.properties.get("Egress") {
+        None | Some(Value::Null) => Some(false),
+        // cdkd records a text as the template has it, and reads it in any case.
+        Some(Value::String(text)) => text.to_ascii_lowercase().parse().ok(),
+        Some(other) => other.as_bool(),
+    };
+    match (r.address("NetworkAclId")?, integer(r, "RuleNumber"), egress) {
+        (Some(acl), Some(number), Some(egress)) => Ok((acl, number, egress)),
         _ => Err(ProviderError::malformed_id("network ACL id|rule number|egress")),
     }
 }

@@ -129,3 +129,26 @@ async fn the_protection_of_a_load_balancer_is_switched() {
     let missing = Script::new().query_error(READ, "LoadBalancerNotFound", "no");
     assert_eq!(load_balancer().preflight(&missing).await, Preflight::Clear);
 }
+
+/// The record has the form that cdkd 0.390.2 writes for `listener.addCertificates`.
+fn added_certificates(region: &str, certificates: &[&str]) -> Bench {
+    let listener = format!("arn:aws:elasticloadbalancing:{region}:123456789012:listener/app/shared/1/2");
+    let certificates = Vec::from_iter(certificates.iter().map(|arn| json!({"CertificateArn": arn})));
+    let properties = json!({"ListenerArn": listener, "Certificates": certificates});
+    Bench::new("AWS::ElasticLoadBalancingV2::ListenerCertificate", "Second-1961cfb9326e", properties)
+}
+
+#[tokio::test]
+async fn each_recorded_certificate_is_removed_from_the_listener() {
+    const REMOVE: &str = "RemoveListenerCertificates";
+    let script = Script::new().query(&[REMOVE, "shared%2F1%2F2", "CertificateArn=shop"], REMOVE, "");
+    let script = script.query(&[REMOVE, "shared%2F1%2F2", "CertificateArn=admin"], REMOVE, "");
+    assert_eq!(added_certificates("us-east-1", &["shop", "admin"]).next(script).await, Ok(Progress::DELETED));
+}
+
+#[tokio::test]
+async fn a_masked_certificate_or_a_listener_of_another_region_gets_no_call() {
+    let answer = added_certificates("us-east-1", &["shop", "***"]).next(Script::new()).await;
+    assert!(matches!(answer, Ok(Progress::Skipped { reason: Code::MissingAddress, .. })), "{answer:?}");
+    assert_eq!(added_certificates("eu-west-1", &["shop"]).next(Script::new()).await.unwrap_err().reason, Code::WrongRegion);
+}

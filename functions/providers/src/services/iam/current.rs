@@ -1,5 +1,8 @@
 //! What tells IAM's resources from others with the same name: their unique ids, and the documents of inline policies.
 
+use ebb_model::cdkd::identity::unique_id;
+use ebb_model::{Row, StackKey};
+
 use super::policy::{Inline, managed_arn};
 use super::recorded_name;
 use crate::prelude::*;
@@ -45,6 +48,37 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
 
 /// The documents of an inline policy in its roles, groups and users.
 pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    let documents = Inline::find(r, cx).await?.documents(cx).await?;
-    Ok(Current::setting(documents.into_iter().map(|document| json!({ "PolicyDocument": document }))))
+    Ok(as_setting(Inline::find(r, cx).await?.documents(cx).await?))
+}
+
+fn as_setting(documents: Vec<String>) -> Current {
+    Current::setting(documents.into_iter().map(|document| json!({ "PolicyDocument": document })))
+}
+
+/// Like [`policy`], but refuses the policy if someone has created one of the stack's roles, groups or users again. The same
+/// template gives the new one an equal policy with the same name. cdkd does that in `providers/iam-policy/principal-identity.ts`.
+pub(crate) async fn policy_of_own(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let inline = Inline::find(r, cx).await?;
+    let documents = inline.documents(cx).await?;
+    if !documents.is_empty() {
+        for row in cx.inventory.rows().await?.iter().filter(|row| inline.is_in(row) && unique_id(row).is_some()) {
+            if is_created_again(row, r, cx).await? {
+                let message = "someone has created its role, group or user again, so Ebb leaves the policy there";
+                return Err(ProviderError::refuse(Code::Changed, message));
+            }
+        }
+    }
+    Ok(as_setting(documents))
+}
+
+/// Says whether the role, the group or the user with the name of `row` has another unique ID than the recorded one.
+async fn is_created_again(row: &Row, policy: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let key = StackKey::new("", &policy.stack, &policy.region);
+    let Ok(principal) = row.to_resource(&key, true) else { return Ok(false) };
+    let answer = match principal.resource_type.as_str() {
+        "AWS::IAM::Group" => group(&principal, cx).await,
+        "AWS::IAM::User" => user(&principal, cx).await,
+        _ => role(&principal, cx).await,
+    };
+    Ok(unless_gone(answer, cx)?.is_some_and(|found| found.has_recorded_id(&principal) == Some(false)))
 }

@@ -1,8 +1,8 @@
 //! Inline and managed policies.
 
-use ebb_model::ProvisionedBy;
 use ebb_model::cdkd::inline_policy::separate_policy_name;
 use ebb_model::cdkd::resource::is_placeholder;
+use ebb_model::{ProvisionedBy, Row};
 use futures::future::join;
 use percent_encoding::percent_decode_str;
 
@@ -37,6 +37,17 @@ impl<'r> Inline<'r> {
             return Err(ProviderError::refuse(Code::Unproven, message));
         }
         Ok(by_name)
+    }
+
+    /// Says whether the policy is recorded for the role, the group or the user of this row.
+    pub(super) fn is_in(&self, row: &Row) -> bool {
+        let names = match row.resource_type.as_str() {
+            "AWS::IAM::Group" => &self.groups,
+            "AWS::IAM::Role" => &self.roles,
+            "AWS::IAM::User" => &self.users,
+            _ => return false,
+        };
+        row.address().is_ok_and(|id| names.iter().any(|name| name.eq_ignore_ascii_case(super::name(id))))
     }
 
     /// Its document in each role, group and user that has it.

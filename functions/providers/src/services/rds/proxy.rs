@@ -17,6 +17,18 @@ pub(crate) async fn proxy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(CALLBACK_DELAY, "the proxy is being deleted"))
 }
 
+/// Reads the proxy's ARN, which has an ID that AWS never uses again, if the record has one to compare it with.
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let found = if r.has_unique_id() { find(r, cx).await? } else { None };
+    Ok(Current::identified(r, None, found.as_ref().and_then(DbProxy::db_proxy_arn)))
+}
+
+/// Does for an endpoint what [`current`] does for a proxy.
+pub(crate) async fn current_endpoint(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let found = if r.has_unique_id() { find_endpoint(r, cx).await? } else { None };
+    Ok(Current::identified(r, None, found.as_ref().and_then(DbProxyEndpoint::db_proxy_endpoint_arn)))
+}
+
 /// Finds the proxy by its name. An ARN contains another id, so Ebb searches it in the list of all proxies.
 async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>> {
     let id = r.physical_id.as_str();
@@ -34,10 +46,7 @@ async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>> {
 /// Deletes an endpoint of a proxy, and polls until it is gone. Refuses the proxy's default endpoint.
 pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
-    let call = cx.aws.rds().describe_db_proxy_endpoints().db_proxy_endpoint_name(id);
-    let found = call.send().await.ignore(cx.known.gone)?.and_then(|a| a.db_proxy_endpoints).unwrap_or_default();
-    let ours = |e: &&DbProxyEndpoint| is_same(e.db_proxy_endpoint_name(), id);
-    let Some(found_proxy) = found.iter().find(ours) else { return Ok(Progress::AlreadyGone) };
+    let Some(found_proxy) = find_endpoint(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     if found_proxy.status() != Some(&DbProxyEndpointStatus::Deleting) {
         if found_proxy.is_default() == Some(true) {
             return Err(ProviderError::fatal(
@@ -49,6 +58,13 @@ pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         cx.aws.rds().delete_db_proxy_endpoint().db_proxy_endpoint_name(id).send().await?;
     }
     Ok(cx.requested(CALLBACK_DELAY, "the endpoint is being deleted"))
+}
+
+/// Finds the endpoint by its name.
+async fn find_endpoint(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxyEndpoint>> {
+    let call = cx.aws.rds().describe_db_proxy_endpoints().db_proxy_endpoint_name(&r.physical_id);
+    let found = call.send().await.ignore(cx.known.gone)?.and_then(|a| a.db_proxy_endpoints).unwrap_or_default();
+    Ok(found.into_iter().find(|e| is_same(e.db_proxy_endpoint_name(), &r.physical_id)))
 }
 
 const NO_TARGET: &str = "DBProxyTargetNotFoundFault";

@@ -9,6 +9,7 @@ use crate::testing::{Bench, Script};
 
 mod failures;
 mod guards;
+mod not_found;
 mod protections;
 mod requests;
 mod type_rules;
@@ -68,10 +69,8 @@ async fn the_request_is_polled_until_it_succeeds() {
     script.assert_done();
 }
 
-/// The code `NotFound` of a failed request counts with any message, and so does the exception of the call.
 #[tokio::test]
 async fn a_not_found_code_means_deleted() {
-    assert_eq!(poll_after_delete(failed("NotFound", "No Deployment Group found for name: x")).await.1, Ok(Progress::DELETED));
     let script = Script::new().json_error(DELETE, "ResourceNotFoundException", "x");
     assert_eq!(bench().delete(&script).await, Ok(Progress::AlreadyGone));
 }

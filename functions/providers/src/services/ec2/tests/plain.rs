@@ -216,6 +216,18 @@ fn the_properties_replace_a_malformed_id() {
     assert_eq!(delete_once("AWS::EC2::NetworkAclEntry", "Entry", properties, script), Ok(Progress::DELETED));
 }
 
+/// The inbound rule with the same number is another resource.
+#[test]
+fn the_direction_of_an_acl_entry_is_read_in_any_case_and_never_guessed() {
+    let entry = |egress: &str| json!({ "NetworkAclId": "acl-2", "RuleNumber": 200, "Egress": egress });
+    for id in ["acl-2|200|True", "Entry"] {
+        let script = Script::new().on(&["RuleNumber=200", "Egress=true"], 200, done("DeleteNetworkAclEntry"));
+        assert_eq!(delete_once("AWS::EC2::NetworkAclEntry", id, entry("True"), script), Ok(Progress::DELETED), "{id}");
+    }
+    let answer = delete_once("AWS::EC2::NetworkAclEntry", "acl-2|200|yes", entry("yes"), Script::new());
+    assert!(matches!(answer, Ok(Progress::Skipped { reason: Code::MalformedPhysicalId, .. })), "{answer:?}");
+}
+
 /// Contract 2.8: Ebb never sends a masked value.
 #[test]
 fn a_resource_with_a_masked_address_is_skipped() {

@@ -252,15 +252,12 @@ fn the_properties_identify_the_gateway_if_the_id_does_not() {
     let properties = json!({ "InternetGatewayId": "igw-7", "VpcId": "vpc-1" });
     assert_eq!(delete_once("AWS::EC2::VPCGatewayAttachment", "IGW|vpc-1", properties, script), Ok(Progress::DELETED));
 
-    let script = Script::new().on(&["DetachVpnGateway", "VpnGatewayId=vgw-7", "VpcId=vpc-1"], 200, done("DetachVpnGateway")).on(
-        &["DescribeVpnGateways"],
-        200,
-        list("DescribeVpnGateways", "vpnGatewaySet", &[]),
-    );
-    assert_eq!(
-        delete_once("AWS::EC2::VPCGatewayAttachment", "VGW|vpc-1", json!({ "VpnGatewayId": "vgw-7" }), script),
-        Ok(Progress::DELETED)
-    );
+    for id in ["VGW|vpc-1", "VPN|vpc-1"] {
+        let script = Script::new().on(&["DetachVpnGateway", "VpnGatewayId=vgw-7", "VpcId=vpc-1"], 200, done("DetachVpnGateway"));
+        let script = script.on(&["DescribeVpnGateways"], 200, list("DescribeVpnGateways", "vpnGatewaySet", &[]));
+        let answer = delete_once("AWS::EC2::VPCGatewayAttachment", id, json!({ "VpnGatewayId": "vgw-7" }), script);
+        assert_eq!(answer, Ok(Progress::DELETED), "{id}");
+    }
 }
 
 #[test]

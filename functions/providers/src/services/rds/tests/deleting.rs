@@ -61,7 +61,7 @@ async fn the_delete_skips_the_snapshot_where_it_has_the_parameter() {
 #[tokio::test]
 async fn the_automated_backups_stay_if_the_template_keeps_them() {
     for new in [CLUSTERS[0], INSTANCES[0]] {
-        for value in [json!(false), json!("false")] {
+        for value in [json!(false), json!("false"), json!("False")] {
             let mut bench = new();
             bench.resource.properties.insert("DeleteAutomatedBackups".into(), value);
             let script = describe(Script::new(), &bench, Some("available"), "");
