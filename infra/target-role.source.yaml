@@ -84,7 +84,7 @@ Resources:
       Tags:
         - {Key: "ebb:extended-rights", Value: !Ref ExtendedRights}
         # Raise this number when the rights of this template change.
-        - {Key: "ebb:rights-version", Value: "1"}
+        - {Key: "ebb:rights-version", Value: "2"}
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
         Statement:

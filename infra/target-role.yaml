@@ -224,7 +224,7 @@ Resources:
         Value:
           Ref: ExtendedRights
       - Key: ebb:rights-version
-        Value: '1'
+        Value: '2'
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -2519,6 +2519,11 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - application-signals:ListServiceLevelObjectiveExclusionWindows
+          - cloudfront:ListTagsForResource
+          - config:DescribeConfigurationAggregators
+          - config:GetStoredQuery
+          - config:ListTagsForResource
           - connect-campaigns:ListCampaigns
           - connect-campaigns:ListConnectInstanceIntegrations
           - credentialbroker:DeleteCredentialProvider
@@ -4117,6 +4122,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - es:ListTags
           - iam:DisassociateWorkloadIdentityTemplate
           - iam:GetWorkloadIdentityTemplate
           - iam:ListWorkloadIdentityProviderOutboundSigners
@@ -4312,7 +4318,16 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - ecs:DescribeServiceRevisions
+          - elasticloadbalancing:DescribeLoadBalancerAttributes
+          - elasticloadbalancing:DescribeLoadBalancerPolicies
+          - elasticloadbalancing:DescribeTags
+          - frauddetector:GetExternalModels
+          - frauddetector:GetListElements
+          - frauddetector:GetModelVersion
+          - iam:GetPolicyVersion
           - interconnect:ListTagsForResource
+          - iot:DescribeStream
           - iotmanagedintegrations:DeleteOtaTask
           - iotmanagedintegrations:GetOtaTask
           - kinesis:DeleteQueue
@@ -4320,6 +4335,9 @@ Resources:
           - kinesisanalytics:DeleteSnapshot
           - kinesisanalytics:DescribeSnapshot
           - kinesisanalytics:ListTagsForResource
+          - kinesisvideo:DescribeStreamStorageConfiguration
+          - kinesisvideo:ListTagsForResource
+          - kinesisvideo:ListTagsForStream
           - lakeformation:GetDataLakeSettings
           - Fn::If:
             - HasExtendedRights
@@ -4343,6 +4361,8 @@ Resources:
           - mediaconnect:ListDestinationEndpoints
           - mediaconnect:ListSourceEndpoints
           - medialive:ListTagsForResource
+          - mediapackage:DescribeChannel
+          - mediapackage:DescribeOriginEndpoint
           - mgn:DeleteApplication
           - mgn:DeleteReplicationConfigurationTemplate
           - mgn:DeleteWave
@@ -4350,6 +4370,7 @@ Resources:
           - mgn:ListWaves
           - networkflowmonitor:DeletePerformanceMonitor
           - networkflowmonitor:GetPerformanceMonitor
+          - networkflowmonitor:ListTagsForResource
           - networkmanager:DeleteContextStore
           - networkmanager:DeleteSseConnect
           - networkmanager:DeleteSseConnectTransitGatewayAttachment
@@ -4361,6 +4382,7 @@ Resources:
           - networkmanager:ListTagsForResource
           - networkmonitor:DeleteProbe
           - networkmonitor:GetProbe
+          - networkmonitor:ListTagsForResource
           - observabilityadmin:DeleteConnector
           - observabilityadmin:GetConnector
           - observabilityadmin:ListConnectors
@@ -5206,7 +5228,7 @@ Resources:
           - rds:DescribeDBParameterGroups
           - rds:DescribeDBProxies
           - rds:DescribeDBProxyEndpoints
-          - rds:DescribeDbShardGroups
+          - rds:DescribeDBShardGroups
           - rds:DescribeDBSnapshots
           - rds:DescribeDBSubnetGroups
           - rds:DescribeEvents
@@ -5371,6 +5393,11 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - personalize:ListTagsForResource
+          - redshift:DescribeClusterDbRevisions
+          - redshift:DescribeLoggingStatus
+          - redshift:DescribeSnapshotCopyGrant
+          - redshift:GetResourcePolicy
           - route53globalresolver:DeleteAccessSource
           - route53globalresolver:DeleteAccessToken
           - route53globalresolver:DeleteCoreNetworkEndpoint
@@ -5479,10 +5506,13 @@ Resources:
           - s3:DescribeMultiRegionAccessPointOperation
           - s3:DissociateAccessGrantsIdentityCenter
           - s3:GetAccessGrantsInstance
+          - s3:GetAccessPoint
           - s3:GetAccessPointConfigurationForObjectLambda
           - s3:GetAccessPointForObjectLambda
+          - s3:GetAccessPointPolicy
           - s3:GetAccessPointPolicyForObjectLambda
           - s3:GetAccessPointPolicyStatusForObjectLambda
+          - s3:GetBucketLocation
           - s3:GetBucketPolicy
           - s3:GetMultiRegionAccessPoint
           - s3:GetMultiRegionAccessPointPolicy
@@ -5491,12 +5521,15 @@ Resources:
             - HasExtendedRights
             - s3:GetObject
             - Ref: AWS::NoValue
+          - s3:GetObjectAcl
           - Fn::If:
             - HasExtendedRights
             - s3:GetObjectVersion
             - Ref: AWS::NoValue
+          - s3:ListAllMyBuckets
           - s3:ListBucket
           - s3:ListBucketVersions
+          - s3:ListTagsForResource
           - s3:PutBucketLogging
           - Fn::If:
             - HasExtendedRights
@@ -5527,13 +5560,22 @@ Resources:
           - s3tables:GetTable
           - s3tables:GetTableBucket
           - s3tables:GetTableBucketPolicy
+          - s3tables:GetTableMaintenanceConfiguration
           - s3tables:GetTablePolicy
+          - s3tables:GetTableStorageClass
+          - s3tables:ListTagsForResource
           - s3vectors:DeleteIndex
           - s3vectors:DeleteVectorBucket
           - s3vectors:DeleteVectorBucketPolicy
           - s3vectors:GetIndex
           - s3vectors:GetVectorBucket
+          - s3vectors:GetVectorBucketLogging
           - s3vectors:GetVectorBucketPolicy
+          - s3vectors:ListTagsForResource
+          - synthetics:DescribeCanaries
+          - synthetics:ListGroupResources
+          - synthetics:ListTagsForResource
+          - transcribe:GetCallAnalyticsCategory
           Resource: '*'
   DeleteRole3Policy5:
     Type: AWS::IAM::ManagedPolicy
@@ -5868,11 +5910,13 @@ Resources:
           - ses:GetIngressPoint
           - ses:GetMultiRegionEndpoint
           - ses:GetRelay
+          - ses:GetReputationEntity
           - ses:GetRuleSet
           - ses:GetTenant
           - ses:GetTrafficPolicy
           - ses:ListEmailIdentityCertificates
           - ses:ListReceiptFilters
+          - ses:ListTenantResources
           - ses:PutAccountVdmAttributes
           - shield:DeleteProtection
           - shield:DeleteProtectionGroup
@@ -6316,6 +6360,8 @@ Resources:
           Action:
           - acm:DeleteCertificate
           - acm:DescribeCertificate
+          - amplify:GetWebACLForResource
+          - amplifygen3:GetWebACLForResource
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
@@ -6324,12 +6370,14 @@ Resources:
           - appconfig:DeleteHostedConfigurationVersion
           - appconfig:GetAccountSettings
           - appconfig:ListHostedConfigurationVersions
+          - apprunner:DescribeWebAclForService
           - appsync:DeleteApiKey
           - appsync:DeleteDataSource
           - appsync:DeleteGraphqlApi
           - appsync:DeleteResolver
           - appsync:GetApi
           - appsync:GetGraphqlApi
+          - appsync:GetWebACLForResource
           - athena:DeleteWorkGroup
           - athena:ListNamedQueries
           - athena:ListNotebookMetadata
@@ -6540,6 +6588,13 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - bedrock-agentcore:GatewayGetWebACLForResource
+          - cognito-idp:GetWebACLForResource
+          - dynamodb:DeleteGlobalTableWitness
+          - ec2:DisableVgwRoutePropagation
+          - ec2:GetVerifiedAccessInstanceWebAcl
+          - elasticloadbalancing:GetLoadBalancerWebACL
+          - elasticloadbalancing:RemoveListenerCertificates
           - iam:DeactivateMFADevice
           - iam:DeleteAccessKey
           - iam:DeleteGroup
@@ -6734,6 +6789,8 @@ Resources:
           - tag:GetResources
           - timestream:DescribeEndpoints
           - timestream:ListTables
+          - wafv2:GetWebACL
+          - wafv2:GetWebACLForResource
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:

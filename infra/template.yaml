@@ -3793,6 +3793,8 @@ Resources:
           Action:
           - acm:DeleteCertificate
           - acm:DescribeCertificate
+          - amplify:GetWebACLForResource
+          - amplifygen3:GetWebACLForResource
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
@@ -3801,12 +3803,14 @@ Resources:
           - appconfig:DeleteHostedConfigurationVersion
           - appconfig:GetAccountSettings
           - appconfig:ListHostedConfigurationVersions
+          - apprunner:DescribeWebAclForService
           - appsync:DeleteApiKey
           - appsync:DeleteDataSource
           - appsync:DeleteGraphqlApi
           - appsync:DeleteResolver
           - appsync:GetApi
           - appsync:GetGraphqlApi
+          - appsync:GetWebACLForResource
           - athena:DeleteWorkGroup
           - athena:ListNamedQueries
           - athena:ListNotebookMetadata
@@ -4006,6 +4010,13 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - bedrock-agentcore:GatewayGetWebACLForResource
+          - cognito-idp:GetWebACLForResource
+          - dynamodb:DeleteGlobalTableWitness
+          - ec2:DisableVgwRoutePropagation
+          - ec2:GetVerifiedAccessInstanceWebAcl
+          - elasticloadbalancing:GetLoadBalancerWebACL
+          - elasticloadbalancing:RemoveListenerCertificates
           - iam:DeactivateMFADevice
           - iam:DeleteAccessKey
           - iam:DeleteGroup
@@ -4200,6 +4211,8 @@ Resources:
           - tag:GetResources
           - timestream:DescribeEndpoints
           - timestream:ListTables
+          - wafv2:GetWebACL
+          - wafv2:GetWebACLForResource
           Resource: '*'
   WorkerRolePolicy3:
     Type: AWS::IAM::ManagedPolicy
@@ -6407,6 +6420,11 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - application-signals:ListServiceLevelObjectiveExclusionWindows
+          - cloudfront:ListTagsForResource
+          - config:DescribeConfigurationAggregators
+          - config:GetStoredQuery
+          - config:ListTagsForResource
           - connect-campaigns:ListCampaigns
           - connect-campaigns:ListConnectInstanceIntegrations
           - credentialbroker:DeleteCredentialProvider
@@ -8072,6 +8090,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - es:ListTags
           - iam:DisassociateWorkloadIdentityTemplate
           - iam:GetWorkloadIdentityTemplate
           - iam:ListWorkloadIdentityProviderOutboundSigners
@@ -8267,7 +8286,16 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - ecs:DescribeServiceRevisions
+          - elasticloadbalancing:DescribeLoadBalancerAttributes
+          - elasticloadbalancing:DescribeLoadBalancerPolicies
+          - elasticloadbalancing:DescribeTags
+          - frauddetector:GetExternalModels
+          - frauddetector:GetListElements
+          - frauddetector:GetModelVersion
+          - iam:GetPolicyVersion
           - interconnect:ListTagsForResource
+          - iot:DescribeStream
           - iotmanagedintegrations:DeleteOtaTask
           - iotmanagedintegrations:GetOtaTask
           - kinesis:DeleteQueue
@@ -8275,6 +8303,9 @@ Resources:
           - kinesisanalytics:DeleteSnapshot
           - kinesisanalytics:DescribeSnapshot
           - kinesisanalytics:ListTagsForResource
+          - kinesisvideo:DescribeStreamStorageConfiguration
+          - kinesisvideo:ListTagsForResource
+          - kinesisvideo:ListTagsForStream
           - lakeformation:GetDataLakeSettings
           - Fn::If:
             - HasExtendedRights
@@ -8298,6 +8329,8 @@ Resources:
           - mediaconnect:ListDestinationEndpoints
           - mediaconnect:ListSourceEndpoints
           - medialive:ListTagsForResource
+          - mediapackage:DescribeChannel
+          - mediapackage:DescribeOriginEndpoint
           - mgn:DeleteApplication
           - mgn:DeleteReplicationConfigurationTemplate
           - mgn:DeleteWave
@@ -8305,6 +8338,7 @@ Resources:
           - mgn:ListWaves
           - networkflowmonitor:DeletePerformanceMonitor
           - networkflowmonitor:GetPerformanceMonitor
+          - networkflowmonitor:ListTagsForResource
           - networkmanager:DeleteContextStore
           - networkmanager:DeleteSseConnect
           - networkmanager:DeleteSseConnectTransitGatewayAttachment
@@ -8316,6 +8350,7 @@ Resources:
           - networkmanager:ListTagsForResource
           - networkmonitor:DeleteProbe
           - networkmonitor:GetProbe
+          - networkmonitor:ListTagsForResource
           - observabilityadmin:DeleteConnector
           - observabilityadmin:GetConnector
           - observabilityadmin:ListConnectors
@@ -9228,7 +9263,7 @@ Resources:
           - rds:DescribeDBParameterGroups
           - rds:DescribeDBProxies
           - rds:DescribeDBProxyEndpoints
-          - rds:DescribeDbShardGroups
+          - rds:DescribeDBShardGroups
           - rds:DescribeDBSnapshots
           - rds:DescribeDBSubnetGroups
           - rds:DescribeEvents
@@ -9393,6 +9428,11 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - personalize:ListTagsForResource
+          - redshift:DescribeClusterDbRevisions
+          - redshift:DescribeLoggingStatus
+          - redshift:DescribeSnapshotCopyGrant
+          - redshift:GetResourcePolicy
           - route53globalresolver:DeleteAccessSource
           - route53globalresolver:DeleteAccessToken
           - route53globalresolver:DeleteCoreNetworkEndpoint
@@ -9501,10 +9541,13 @@ Resources:
           - s3:DescribeMultiRegionAccessPointOperation
           - s3:DissociateAccessGrantsIdentityCenter
           - s3:GetAccessGrantsInstance
+          - s3:GetAccessPoint
           - s3:GetAccessPointConfigurationForObjectLambda
           - s3:GetAccessPointForObjectLambda
+          - s3:GetAccessPointPolicy
           - s3:GetAccessPointPolicyForObjectLambda
           - s3:GetAccessPointPolicyStatusForObjectLambda
+          - s3:GetBucketLocation
           - s3:GetBucketPolicy
           - s3:GetMultiRegionAccessPoint
           - s3:GetMultiRegionAccessPointPolicy
@@ -9513,12 +9556,15 @@ Resources:
             - HasExtendedRights
             - s3:GetObject
             - Ref: AWS::NoValue
+          - s3:GetObjectAcl
           - Fn::If:
             - HasExtendedRights
             - s3:GetObjectVersion
             - Ref: AWS::NoValue
+          - s3:ListAllMyBuckets
           - s3:ListBucket
           - s3:ListBucketVersions
+          - s3:ListTagsForResource
           - s3:PutBucketLogging
           - Fn::If:
             - HasExtendedRights
@@ -9549,13 +9595,22 @@ Resources:
           - s3tables:GetTable
           - s3tables:GetTableBucket
           - s3tables:GetTableBucketPolicy
+          - s3tables:GetTableMaintenanceConfiguration
           - s3tables:GetTablePolicy
+          - s3tables:GetTableStorageClass
+          - s3tables:ListTagsForResource
           - s3vectors:DeleteIndex
           - s3vectors:DeleteVectorBucket
           - s3vectors:DeleteVectorBucketPolicy
           - s3vectors:GetIndex
           - s3vectors:GetVectorBucket
+          - s3vectors:GetVectorBucketLogging
           - s3vectors:GetVectorBucketPolicy
+          - s3vectors:ListTagsForResource
+          - synthetics:DescribeCanaries
+          - synthetics:ListGroupResources
+          - synthetics:ListTagsForResource
+          - transcribe:GetCallAnalyticsCategory
           Resource: '*'
   DeleteRole3Policy5:
     Type: AWS::IAM::ManagedPolicy
@@ -9890,11 +9945,13 @@ Resources:
           - ses:GetIngressPoint
           - ses:GetMultiRegionEndpoint
           - ses:GetRelay
+          - ses:GetReputationEntity
           - ses:GetRuleSet
           - ses:GetTenant
           - ses:GetTrafficPolicy
           - ses:ListEmailIdentityCertificates
           - ses:ListReceiptFilters
+          - ses:ListTenantResources
           - ses:PutAccountVdmAttributes
           - shield:DeleteProtection
           - shield:DeleteProtectionGroup

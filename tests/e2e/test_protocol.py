@@ -16,7 +16,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 import render
 
 # The version of a target role's rights, and their digest.
-RIGHTS = ("1", "3547cb8c0b35f630")
+RIGHTS = ("2", "c268f937e39093ec")
 
 
 def tasks(states):

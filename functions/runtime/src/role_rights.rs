@@ -5,7 +5,7 @@ use ebb_model::{Accounts, Result, Target};
 
 /// The tag of `infra/target-role.source.yaml`, and its value. That rises with the role's rights.
 const TAG: &str = "ebb:rights-version";
-const RIGHTS_VERSION: u64 = 1;
+const RIGHTS_VERSION: u64 = 2;
 
 /// Returns advice on how to update the target role, or `None` if its tag shows the rights of this version or later ones.
 pub async fn advice(accounts: &dyn Accounts, target: &Target, run_id: &str) -> Result<Option<String>> {
