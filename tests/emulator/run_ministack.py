@@ -13,6 +13,7 @@ from . import (
     ministack_dates,
     ministack_emails,
     ministack_fixes,
+    ministack_listeners,
     ministack_memory,
     ministack_races,
     ministack_refusals,
@@ -35,6 +36,7 @@ ministack_context.apply()
 ministack_copies.apply()
 ministack_dates.apply()
 ministack_emails.apply()
+ministack_listeners.apply()
 ministack_sharing.apply()
 ministack_traces.apply()
 ministack_types.apply()

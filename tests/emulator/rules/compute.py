@@ -69,6 +69,13 @@ def _target_group(aws: Aws, p: dict[str, Any]) -> None:
                 raise refusal("target-group-in-use", arn)
 
 
+@refuses("elbv2", "DescribeTargetGroups")
+def _missing_target_group(aws: Aws, p: dict[str, Any]) -> None:
+    names = {value for name, value in p.items() if name.startswith("Names.member.")}
+    if names and names - {group["TargetGroupName"] for group in aws("elbv2").describe_target_groups()["TargetGroups"]}:
+        raise refusal("target-group-missing")
+
+
 @refuses("wafv2", "DeleteIPSet")
 def _ip_set(aws: Aws, p: dict[str, Any]) -> None:
     waf = aws("wafv2")

@@ -11,7 +11,7 @@ from emulator.rules import refusal
 
 EMULATOR = Path(__file__).resolve().parents[1]
 RULES = sorted(path for path in (EMULATOR / "rules").glob("*.py") if path.name != "__init__.py")
-IN_MINISTACK = EMULATOR / "ministack_refusals.py"
+IN_MINISTACK = "".join((EMULATOR / name).read_text() for name in ("ministack_listeners.py", "ministack_refusals.py"))
 
 
 def calls(tree: ast.AST, *functions: str) -> list[ast.Call]:
@@ -20,13 +20,13 @@ def calls(tree: ast.AST, *functions: str) -> list[ast.Call]:
 
 def test_no_rule_writes_an_error_of_its_own() -> None:
     own = [f"{path.name}:{call.lineno}" for path in RULES for call in calls(ast.parse(path.read_text()), "Refused", "error_reply")]
-    own += re.findall(r'_error\(f?".*|"Error(?:Code|Message)": f?".*', IN_MINISTACK.read_text())
+    own += re.findall(r'_error\(f?".*|"Error(?:Code|Message)": f?".*', IN_MINISTACK)
     assert own == [], 'give a row of aws-errors.json a "refusal", and raise refusal(name)'
 
 
 def test_the_rules_and_the_rows_name_the_same_refusals() -> None:
     """A rule that fails lets its call pass, so nothing else would show a misspelt name or a missing value."""
-    used = set(re.findall(r'REFUSALS\["(.+?)"\]', IN_MINISTACK.read_text()))
+    used = set(re.findall(r'REFUSALS\["(.+?)"\]', IN_MINISTACK))
     for path in RULES:
         for call in calls(ast.parse(path.read_text()), "refusal"):
             name = ast.literal_eval(call.args[0])
