@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import json
+import os
 import sys
 from collections.abc import Callable, Iterator
 from string import Template
 from typing import Any
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qsl, urlsplit
 
-from ministack.services import alb, cloudformation, ec2, elasticache, eventbridge, scheduler, sts, tagging
+from ministack.services import alb, cloudformation, ec2, elasticache, eventbridge, scheduler, sqs, sts, tagging
 from ministack.services.cloudformation import engine, provisioners
 
 Provision = Callable[..., tuple[str, dict[str, str]]]
@@ -26,6 +28,8 @@ def apply() -> None:
     _accept_final_snapshots()
     _name_the_session_of_a_key()
     _put_load_balancers_into_their_vpc()
+    _accept_the_arn_of_a_bus()
+    _give_queues_the_port_of_the_proxy()
     tagging._COLLECTORS["ec2"] = _tags_of_networks
     # Otherwise a test with a nightly schedule would fail if it ran at that time of the night.
     eventbridge._cron_next_fire = lambda *_: None
@@ -111,6 +115,27 @@ def _put_load_balancers_into_their_vpc() -> None:
         return create(given | ({"VpcId": vpcs[-1:]} if vpcs else {}))
 
     alb._ACTION_MAP["CreateLoadBalancer"] = in_vpc
+
+
+def _accept_the_arn_of_a_bus() -> None:
+    """The calls for rules and targets take "the name or ARN of the event bus", as botocore's model says. MiniStack knows only the name."""
+    handle = eventbridge.handle_request
+
+    async def by_name(method: str, path: str, headers: dict[str, str], body: bytes, query: Any) -> Any:
+        action = headers.get("x-amz-target", "").rpartition(".")[2]
+        if ("Rule" in action or "Targets" in action) and b":event-bus/" in body:
+            given = json.loads(body)
+            name, error = eventbridge._event_bus_name_from_ref(given.get("EventBusName"))
+            if name and not error:
+                body = json.dumps(given | {"EventBusName": name}).encode()
+        return await handle(method, path, headers, body, query)
+
+    eventbridge.handle_request = by_name
+
+
+def _give_queues_the_port_of_the_proxy() -> None:
+    """The SDK for JavaScript sends a call to the URL of its queue (`useQueueUrlAsEndpoint`), so cdkd's calls would miss the proxy."""
+    sqs.DEFAULT_PORT = str(urlsplit(os.environ["AWS_ENDPOINT_URL"]).port)
 
 
 def _with_policy(provision: Provision, properties_at: int) -> Provision:
