@@ -25,7 +25,7 @@ from interop import schemas  # noqa: E402
 from interop.account import Account  # noqa: E402
 from interop.cdkd import Cdkd, FailedError, environment  # noqa: E402
 from interop.construct.both_ways import CONSTRUCT, install_both_ways  # noqa: E402
-from interop.deployment import APPS, Deployment, synthesize  # noqa: E402
+from interop.deployment import APPS, Deployment, knowing_all_fields, synthesize  # noqa: E402
 from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
 from interop.histories.preview import Preview  # noqa: E402
@@ -73,27 +73,28 @@ def main(chosen: list[str], folder: Path) -> int:
         command = Command(ARTIFACTS / "ebb", emulator.endpoint, folder)
         for name in [*apps, *histories]:
             try:
-                if name in histories:
-                    done = Play(ebb, command, Preview(emulator, account, cdkd, histories[name])).run()
-                elif name == TIDY:
-                    done = Tidy(ebb, account, cdkd, folder / "out" / name).run()
-                elif name == GUIDE:
-                    done = follow_guide(Team(ebb, command, account, cdkd))
-                elif name == COMING_BACK:
-                    done = come_back(Team(ebb, command, account, cdkd))
-                elif name == CONSTRUCT:
-                    done = install_both_ways(cdkd, folder)
-                elif name == REFERENCE:
-                    done = record(cdkd)
-                elif name == MONTH:
-                    done = play_month(cdkd)
-                elif name == BY_AGE:
-                    done = play_by_age(cdkd)
-                elif name == ORDINARY:
-                    mailbox = Mailbox(emulator, topic)
-                    done = Nights(Team(ebb, command, account, cdkd), mailbox).run()
-                else:
-                    done = Lives(ebb, Deployment(account, cdkd, folder / "out" / name, APPS[name])).run()
+                with knowing_all_fields(account):
+                    if name in histories:
+                        done = Play(ebb, command, Preview(emulator, account, cdkd, histories[name])).run()
+                    elif name == TIDY:
+                        done = Tidy(ebb, account, cdkd, folder / "out" / name).run()
+                    elif name == GUIDE:
+                        done = follow_guide(Team(ebb, command, account, cdkd))
+                    elif name == COMING_BACK:
+                        done = come_back(Team(ebb, command, account, cdkd))
+                    elif name == CONSTRUCT:
+                        done = install_both_ways(cdkd, folder)
+                    elif name == REFERENCE:
+                        done = record(cdkd)
+                    elif name == MONTH:
+                        done = play_month(cdkd)
+                    elif name == BY_AGE:
+                        done = play_by_age(cdkd)
+                    elif name == ORDINARY:
+                        mailbox = Mailbox(emulator, topic)
+                        done = Nights(Team(ebb, command, account, cdkd), mailbox).run()
+                    else:
+                        done = Lives(ebb, Deployment(account, cdkd, folder / "out" / name, APPS[name])).run()
                 print(f"ok      {name}: {done}", flush=True)
             except FailedError as error:
                 print(f"FAILED  {name}: {error}", flush=True)

@@ -18,6 +18,8 @@ HOW_TO_GET = f"""To get a cdkd, run `npm install --global {PACKAGE}`, and add CD
 For a build of https://github.com/go-to-k/cdkd, add CDKD="node <its folder>/dist/cli.js" instead."""
 # Nothing listens there. It is the endpoint of commands that need no AWS.
 NOWHERE = {"AWS_ENDPOINT_URL": "http://127.0.0.1:9", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1"}
+# Its recordings have no subfolder.
+_FIRST_RECORDED = "0.284.40"
 # Seconds. In AWS, a teardown can wait an hour for the interfaces of a function, and a database takes a quarter of an hour to create.
 _LONGEST = 5400
 _TO_END = 1200
@@ -82,6 +84,12 @@ class Cdkd:
             return Cdkd(words, run([*words, "--version"], environment(NOWHERE), folder).strip(), folder, package)
         except (FailedError, ValueError) as error:
             raise FailedError(f"there is no cdkd. {error}\n{HOW_TO_GET}") from error
+
+    def recordings(self, folder: Path) -> Path:
+        """Where the recordings of this version belong. Those of every version stay, because users still have its stacks."""
+        own = folder if self.version == _FIRST_RECORDED else folder / self.version
+        own.mkdir(exist_ok=True)
+        return own
 
     def __call__(self, variables: dict[str, str], *arguments: str) -> str:
         return run([*self.command, *arguments], variables, self.folder)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -20,6 +22,7 @@ HERE = Path(__file__).resolve().parent
 # They are no resources of their own. The checks of the other resources show what they did.
 WITHOUT_CHECK = {"AWS::CloudFormation::Stack", "Custom::S3AutoDeleteObjects", "Custom::VpcRestrictDefaultSG", defaults.ATTACHMENT}
 LOG_GROUP = "AWS::Logs::LogGroup"
+_RUNS = "ebb/runs/"
 
 
 def _by_name(kind: str) -> tuple[str, Check]:
@@ -63,10 +66,23 @@ def require(holds: object, what: str, found: object) -> None:
 
 
 def require_deleted(stack: str, output: dict[str, Any]) -> None:
-    """Checks the output or the report of a teardown."""
+    """Checks the output or the report of an ordinary stack's teardown."""
     require(output.get("result") == "Deleted", f"the teardown of {stack} has failed", output)
-    unknown = [warning for warning in output.get("warnings", []) if "Ebb does not know" in str(warning)]
+    _require_known_fields(output)
+    require(not output.get("warnings"), f"the teardown of {stack} may have no warning", output.get("warnings"))
+
+
+def _require_known_fields(*outputs: dict[str, Any]) -> None:
+    unknown = sorted({str(name) for output in outputs for name in output.get("unknownFields", [])})
     require(not unknown, "cdkd has new fields; see functions/model/src/cdkd/state/fields.rs", unknown)
+
+
+@contextlib.contextmanager
+def knowing_all_fields(account: Account) -> Iterator[None]:
+    """Fails if a run in the `with` has met a field that Ebb does not know. Its report says so, whoever has started it."""
+    before = set(account.keys(_RUNS))
+    yield
+    _require_known_fields(*(json.loads(account.read(key)) for key in account.keys(_RUNS) if key.endswith(".report.json") and key not in before))
 
 
 def names(rows: list[Row]) -> list[str]:

@@ -33,6 +33,12 @@ class Files:
         """The resources that the states record now."""
         return {one for key in self.keys("/state.json") for one in _with_ids(json.loads(self.account.read(key))["resources"])}
 
+    def journaled(self) -> set[Resource]:
+        """The resources whose create has failed or was cancelled after AWS had made them. Only a journal records these."""
+        segments = [one for key in self.keys("/rollback-journal.json") for one in json.loads(self.account.read(key))["segments"]]
+        failed = [one for segment in segments for one in segment.get("failedOperations", [])]
+        return {Resource(one["resourceType"], one["physicalId"]) for one in failed if one["changeType"] == "CREATE" and one.get("physicalId")}
+
     def identified(self) -> set[Resource]:
         """The resources whose ID is in an event, in a journal or in any version of a state."""
         documents = [json.loads(one.body) for one in self.versions() if one.body and one.key.endswith(".json")]

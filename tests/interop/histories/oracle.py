@@ -45,7 +45,7 @@ class Oracle:
         found = {
             "stays, and nothing names it": unlisted - self.excused.keys(),
             "has lost its key": {one for one in existing - self.unknown if one.key in deleted_ids},
-            "is deleted, although the stack's states did not record it": deleted - may_delete,
+            "is deleted, although no state or journal of the stack recorded it": deleted - may_delete,
             "is listed as an orphan, but is gone": orphans - existing,
             "is listed as an orphan, but a state records it": orphans & recorded,
             "is listed as an orphan, but is of an earlier life": orphans & self.preview.of_earlier_lives,

@@ -32,7 +32,7 @@ class Play:
     preview: Preview
     # Each problem, with the command after which it first showed.
     _problems: dict[str, str] = field(default_factory=dict)
-    # What the states of the stacks recorded when Ebb tore them down.
+    # What the states and journals of the stacks recorded when Ebb tore them down.
     _torn_down: set[Resource] = field(default_factory=set)
 
     def run(self) -> str:
@@ -66,7 +66,8 @@ class Play:
         if is_cancelled and history.stack not in [one["stack"] for one in self._ebb("list", history.stack).get("stacks", [])]:
             self._note("list", ["it does not show the stack"])
         for stack in history.stacks:
-            self._torn_down |= Files(self.preview.account, [stack]).recorded()
+            files = Files(self.preview.account, [stack])
+            self._torn_down |= files.recorded() | files.journaled()
             output = self._ebb("destroy", stack, "--yes", "--if-exists", *history.flags)
             self.app.wait_for_keepers()
             entries = self._entries()

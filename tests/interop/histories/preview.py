@@ -30,7 +30,7 @@ _TO_KILL = 2.5
 
 class Preview:
     def __init__(self, emulator: Emulator, account: Account, cdkd: Cdkd, history: History) -> None:
-        self.account, self.history = account, history
+        self.account, self.cdkd, self.history = account, cdkd, history
         self.files = Files(account, history.stacks)
         # What deployments have removed from a state, or have replaced.
         self.dropped: set[Resource] = set()
@@ -40,7 +40,7 @@ class Preview:
         self.of_earlier_lives: set[Resource] = set()
         # The `stack/LogicalId` of each table for which a cancelled deployment was waiting.
         self.awaited: dict[Resource, str] = {}
-        self._emulator, self._cdkd = emulator, cdkd
+        self._emulator = emulator
         self._variables = account.variables | ANONYMOUS
         self._app = cdkd.folder / "out" / history.name
         self._foreign = census.listed(account)
@@ -95,7 +95,7 @@ class Preview:
         return ["--yes", "--app", str(self._app)]
 
     def _run(self, *arguments: str) -> None:
-        self._cdkd(self._variables, *arguments)
+        self.cdkd(self._variables, *arguments)
 
     def _deployment(self, stack: str, constructs: Sequence[Construct], last: Construct | None = None) -> list[str]:
         """Writes the assembly, and returns the arguments that deploy it."""
@@ -118,7 +118,7 @@ class Preview:
     def _cancel(self, step: Cancel) -> None:
         """GitHub sends SIGINT, and SIGTERM 7.5 seconds later. cdkd stores its events in that time, so this waits only for them."""
         stack, table = self.history.stack, step.table
-        command = [*self._cdkd.command, *self._deployment(stack, step.constructs, table)]
+        command = [*self.cdkd.command, *self._deployment(stack, step.constructs, table)]
         log, begun = self._app / "cancelled.log", self.files.begun()
         with contextlib.ExitStack() as held:
             def hold(service: str, action: str, match: str) -> Hold:
@@ -132,7 +132,7 @@ class Preview:
             if not step.has_events:
                 hold("s3", "PutObject", ".jsonl")
             create = hold("dynamodb", "CreateTable", table.logical_id)
-            process = subprocess.Popen(command, cwd=self._cdkd.folder, env=self._variables, stdin=subprocess.DEVNULL,
+            process = subprocess.Popen(command, cwd=self.cdkd.folder, env=self._variables, stdin=subprocess.DEVNULL,
                                        stdout=held.enter_context(log.open("w")), stderr=subprocess.STDOUT, start_new_session=True)
             try:
                 name = reach(create)

@@ -12,8 +12,8 @@ FOLDER = Path(__file__).resolve().parents[2] / "histories"
 
 
 def write(preview: Preview) -> None:
-    name = preview.history.name
+    name, folder = preview.history.name, preview.cdkd.recordings(FOLDER)
     versions = "".join(f"{json.dumps(asdict(version))}\n" for version in preview.files.versions())
-    (FOLDER / f"{name}.jsonl").write_text(versions, encoding="utf-8")
+    (folder / f"{name}.jsonl").write_text(versions, encoding="utf-8")
     resources = ",\n".join(f"  {json.dumps(asdict(resource))}" for resource in sorted(preview.existing()))
-    (FOLDER / f"{name}.aws.json").write_text(f"[\n{resources}\n]\n", encoding="utf-8")
+    (folder / f"{name}.aws.json").write_text(f"[\n{resources}\n]\n", encoding="utf-8")

@@ -24,7 +24,7 @@ from emulator.waits import WAIT_STATE
 
 from ..account import Account
 from ..cdkd import Cdkd, FailedError, environment
-from ..deployment import require
+from ..deployment import knowing_all_fields, require
 from ..ordinary.team import Team
 
 _GROUP = "ebb"
@@ -43,7 +43,8 @@ def installed(cdkd: Cdkd, parameters: Callable[[Emulator], dict[str, str]]) -> I
         app = App(emulator, emulator.deploy(ROOT / "infra/template.yaml", parameters(emulator), ARTIFACTS))
         command = Command(ARTIFACTS / "ebb", emulator.endpoint, cdkd.folder).having(**clock.variables)
         try:
-            yield Team(app, command, account, cdkd), clock
+            with knowing_all_fields(account):
+                yield Team(app, command, account, cdkd), clock
         except FailedError as error:
             raise FailedError(f"{clock.now():%a %d %b at %H:%M}: {error}") from error
 

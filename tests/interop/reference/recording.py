@@ -66,30 +66,30 @@ def record(cdkd: Cdkd) -> str:
     with Emulator() as emulator:
         account = Account(ACCOUNT, REGION, boto3.Session("test", "test"), environment(emulator.environment()), lag=0)
         cdkd(account.variables, "bootstrap", "--yes")
-        _take(_Push("platform", Pipeline.push, {PLATFORM: _OK}), Pipeline(emulator, account, cdkd))
-        _take(_Push("first", Pipeline.push, _ALL_OK), Pipeline(emulator, account, cdkd, _NUMBER))
+        _take(_Push("platform", Pipeline.push, {PLATFORM: _OK}), Pipeline(emulator, account, cdkd), cdkd)
+        _take(_Push("first", Pipeline.push, _ALL_OK), Pipeline(emulator, account, cdkd, _NUMBER), cdkd)
         first = {key: account.read(key) for key in account.keys("cdkd/")}
         for push in _LATER:
-            _take(push, Pipeline(emulator, account, cdkd, _NUMBER))
+            _take(push, Pipeline(emulator, account, cdkd, _NUMBER), cdkd)
             _restore(account, first)
     return f"a first push, and {len(_LATER)} kinds of a second one"
 
 
-def _take(push: _Push, pipeline: Pipeline) -> None:
+def _take(push: _Push, pipeline: Pipeline, cdkd: Cdkd) -> None:
     files = Files(pipeline.files.account, [*pipeline.files.stacks, "_index"])
     versions, runs = set(files.versions()), files.runs()
     push.make(pipeline)
     results = {run[0]["stackName"]: run[-1].get("result") for run in files.runs() if run not in runs}
     require(results == {pipeline.stacks[part]: result for part, result in push.results.items()}, f"{push.name} has other runs", results)
     if os.environ.get("EBB_WRITE_FIXTURES"):
-        _write(push.name, [version for version in files.versions() if version not in versions])
+        _write(cdkd.recordings(_FOLDER) / f"{push.name}.jsonl", [version for version in files.versions() if version not in versions])
 
 
-def _write(name: str, versions: list[Version]) -> None:
+def _write(file: Path, versions: list[Version]) -> None:
     """cdkd saves a state after each resource. Only the last version is kept, because all of them would take a megabyte."""
     last = {version.key: version for version in versions}
     lines = [f"{json.dumps(asdict(version))}\n" for version in versions if last[version.key] is version]
-    (_FOLDER / f"{name}.jsonl").write_text("".join(lines), encoding="utf-8")
+    file.write_text("".join(lines), encoding="utf-8")
 
 
 def _restore(account: Account, objects: dict[str, bytes]) -> None:
