@@ -1,4 +1,4 @@
-// The reference preview. `cdkd deploy --all -c pr=42` deploys Preview-42-Data, Preview-42-Api and Preview-42-Web.
+// The reference preview. `cdkd deploy '**' -c pr=42` deploys Preview-42-Data, Preview-42-Api and Preview-42-Web.
 // Without `pr`, the app has only Platform, which all previews use.
 // `-c Api=2` stands for a commit that changes the code of that stack.
 const cdk = require('aws-cdk-lib');

@@ -23,6 +23,8 @@ PLATFORM = "Platform"
 PARTS = ("Data", "Api", "Web")
 Resource = Literal["first", "last"]
 APP = shlex.join(["node", str(Path(__file__).with_name("app.js"))])
+# Today's cdkd does not take the stacks of a stage for `--all`.
+_EVERY_STACK = "**"
 # The first resource of a new stack is a role, and that of a changed one is its function. Platform has neither.
 _CALLS: dict[Resource, list[tuple[str, str]]] = {
     "first": [("iam", "CreateRole"), ("lambda", "UpdateFunctionCode")],
@@ -46,7 +48,7 @@ class Pipeline:
         self._context[part] += 1
 
     def push(self) -> None:
-        self.cdkd("deploy", "--all")
+        self.cdkd("deploy", _EVERY_STACK)
 
     def cdkd(self, *arguments: str) -> str:
         """Runs a command of cdkd in the checkout of the newest commit."""
@@ -69,7 +71,7 @@ class Pipeline:
 
     def push_and_kill(self) -> None:
         """Kills cdkd at the first changed function, once it has stored the start of that update."""
-        command = [*self._cdkd.command, "deploy", "--all", *self.options()]
+        command = [*self._cdkd.command, "deploy", _EVERY_STACK, *self.options()]
         earlier = self.files.runs()
 
         def has_begun() -> bool:
