@@ -63,9 +63,11 @@ class Preview:
                 with contextlib.suppress(FailedError) if step.may_fail else contextlib.nullcontext():
                     self._run(*self._deployment(self.history.other_stack if step.to_other else stack, step.constructs, step.last))
                 if step.last:
-                    self.rolled_back |= self.existing() - before - self.files.recorded()
-                    # cdkd takes a bucket that exists over, and its events call that a create of this life.
-                    self.of_earlier_lives = {one for one in self.of_earlier_lives if one.type != BUCKET}
+                    made = self.existing() - before
+                    self.rolled_back |= made - self.files.recorded()
+                    # An older cdkd makes no new bucket. It takes the old one over, and its events call that a create of this life.
+                    if not any(one.type == BUCKET for one in made):
+                        self.of_earlier_lives = {one for one in self.of_earlier_lives if one.type != BUCKET}
             case Fail():
                 before = self.existing()
                 with self._failing_at("PutParameter", _REFUSED.logical_id):
