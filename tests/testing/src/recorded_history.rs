@@ -1,7 +1,5 @@
 //! Reads what the real cdkd has left after a history: the files in `tests/histories`.
 
-mod today;
-
 use std::io;
 
 use ebb_model::Millis;
@@ -10,6 +8,8 @@ use serde_json::Value;
 use crate::{ACCOUNT, MemoryBucket};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../histories");
+/// The folder with the recordings of today's cdkd. Those beside it are of 0.284.40.
+const TODAY: &str = "0.390.2";
 
 #[derive(Clone)]
 pub struct RecordedVersion {
@@ -37,11 +37,25 @@ impl RecordedHistory {
         Ok(names)
     }
 
-    /// The history is moved to [`ACCOUNT`], and gets whole seconds as in S3.
+    /// Reads the recording of cdkd 0.284.40.
     pub fn read(name: &str) -> io::Result<RecordedHistory> {
-        let versions = versions_in(&format!("{name}.jsonl"))?;
+        RecordedHistory::in_folder(".", name)
+    }
+
+    pub fn of_today(name: &str) -> RecordedHistory {
+        RecordedHistory::in_folder(TODAY, name).unwrap()
+    }
+
+    /// The recording of the older cdkd, and that of today's.
+    pub fn in_both_forms(name: &str) -> [RecordedHistory; 2] {
+        [RecordedHistory::read(name).unwrap(), RecordedHistory::of_today(name)]
+    }
+
+    /// The history is moved to [`ACCOUNT`], and gets whole seconds as in S3.
+    fn in_folder(folder: &str, name: &str) -> io::Result<RecordedHistory> {
+        let versions = versions_in(&format!("{folder}/{name}.jsonl"))?;
         let stack = name.split('-').map(|word| word[..1].to_uppercase() + &word[1..]).collect();
-        Ok(RecordedHistory { stack, versions, aws: serde_json::from_str(&text_of(&format!("{name}.aws.json"))?)? })
+        Ok(RecordedHistory { stack, versions, aws: serde_json::from_str(&text_of(&format!("{folder}/{name}.aws.json"))?)? })
     }
 
     /// The files of events and their index, by key, with each of the `names` replaced by its other one.

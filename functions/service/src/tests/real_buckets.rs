@@ -39,8 +39,8 @@ fn ebb_knows_every_field_that_cdkd_has_written() {
         objects.extend(RealBucket::read(&name).0);
     }
     for name in RecordedHistory::names().unwrap() {
-        let versions = RecordedHistory::read(&name).unwrap().versions;
-        objects.extend(versions.into_iter().filter_map(|version| Some((version.key, version.body?))));
+        let versions = RecordedHistory::in_both_forms(&name).into_iter().flat_map(|history| history.versions);
+        objects.extend(versions.filter_map(|version| Some((version.key, version.body?))));
     }
     objects.retain(|(key, _)| key.ends_with("/state.json"));
     assert!(objects.len() > 100);

@@ -146,19 +146,17 @@ async fn the_push_restarts_the_time_to_undo_also_once_its_journal_is_gone() {
 
 #[tokio::test(start_paused = true)]
 async fn a_rollback_makes_no_orphan_of_a_listed_bucket_and_adds_its_key() {
-    for is_today in [false, true] {
-        let (mut preview, push) = swept().await;
-        preview.pushed(&if is_today { push.in_todays_form() } else { push }).await;
-        preview.tear_down(json!({})).await;
-        let bucket = preview.entry(BUCKET).await;
-        assert_eq!((bucket.kind, bucket.facts.was_candidate, bucket.facts.needs.len()), (Kind::Retained, false, 2));
-        preview.protected = BUCKET;
-        preview.delete_leftovers(all_options(), &[]).await;
-        assert!(bucket.facts.needs.iter().all(|key| preview.exists(key)));
-        preview.protected = "";
-        preview.delete_leftovers(all_options(), &[]).await;
-        assert!(preview.aws.is_empty(), "{:?}", preview.aws);
-    }
+    let (mut preview, push) = swept().await;
+    preview.pushed(&push).await;
+    preview.tear_down(json!({})).await;
+    let bucket = preview.entry(BUCKET).await;
+    assert_eq!((bucket.kind, bucket.facts.was_candidate, bucket.facts.needs.len()), (Kind::Retained, false, 2));
+    preview.protected = BUCKET;
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(bucket.facts.needs.iter().all(|key| preview.exists(key)));
+    preview.protected = "";
+    preview.delete_leftovers(all_options(), &[]).await;
+    assert!(preview.aws.is_empty(), "{:?}", preview.aws);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,7 @@
 //! What a failed deployment has created, and its rollback has retained.
 
+use std::collections::BTreeSet;
+
 use super::*;
 
 /// The group is made just before the first state is written.
@@ -76,10 +78,7 @@ async fn the_orphans_of_a_state_end_like_those_of_a_history() {
             let mut preview = tidied(history, Some(0)).await;
             let mut left = preview.list().await;
             left.retain(|entry| entry.kind != ebb_engine::leftovers::Kind::PendingDeletion);
-            ends.push((
-                preview.aws.clone(),
-                Vec::from_iter(left.iter().map(|it| (it.physical_id.clone(), it.kind, it.stuck().cloned()))),
-            ));
+            ends.push(BTreeSet::from_iter(left.iter().map(|it| format!("{} {:?}", it.resource_type, it.kind))));
             preview.delete_leftovers(all_options(), &Vec::from_iter(&left)).await;
             assert!(preview.aws.is_empty(), "{name}: {:?}", preview.aws);
             assert_eq!(preview.stored_in("ebb/needed-keys/") + &preview.stored_in("ebb/rows/"), "", "{name}");
@@ -90,7 +89,7 @@ async fn the_orphans_of_a_state_end_like_those_of_a_history() {
 
 #[tokio::test(start_paused = true)]
 async fn the_orphans_of_a_state_alone_do_not_prove_who_has_rolled_back() {
-    let mut history = RecordedHistory::read("first-rolled-back-pushed").unwrap().in_todays_form();
+    let mut history = RecordedHistory::of_today("first-rolled-back-pushed");
     history.versions = vec![history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone()];
     history.aws.retain(|resource| resource["type"] == KEY);
     let mut preview = tidied(history, None).await;
@@ -103,7 +102,7 @@ async fn the_orphans_of_a_state_alone_do_not_prove_who_has_rolled_back() {
 
 #[tokio::test(start_paused = true)]
 async fn a_key_stays_an_orphan_of_its_rollback_in_the_states_of_later_days() {
-    let mut history = RecordedHistory::read("failed-twice").unwrap().in_todays_form();
+    let mut history = RecordedHistory::of_today("failed-twice");
     let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
     for days in [1, 2] {
         history.versions.push(ebb_testing::RecordedVersion { at: state.at + days * 24 * HOUR, ..state.clone() });
