@@ -1,4 +1,4 @@
-"""`Nights`: sweeps call a person only for three of the previews, and what the mail says ends each call."""
+"""`Nights`: sweeps call a person only for previews that have lost data from their states, and what the mail says ends each call."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from emulator import until
 from mails import Mailbox
 
 from ..deployment import require
+from ..histories.files import Files
 from .pushes import CANCELLED, CARTS, HISTORIES, REMOVED_BUCKET, RENAMED_TABLE, push_all
 from .team import Team
 
@@ -26,10 +27,11 @@ class Nights:
         """Returns what was done."""
         push_all(self.team)
         made = self.team.existing()
-        self.sweep("previews", {}, calls={CANCELLED})
-        self.sweep("tidy", _TIDY, calls={CANCELLED}, olderThan="14 days")
+        cancelled = {CANCELLED} if self.has_lost_table(made) else set()
+        self.sweep("previews", {}, calls=cancelled)
+        self.sweep("tidy", _TIDY, calls=cancelled, olderThan="14 days")
         # Without an age, it does what the guide's schedule does two weeks later.
-        mail = self.sweep("tidy", _TIDY, calls={RENAMED_TABLE, REMOVED_BUCKET, CANCELLED})
+        mail = self.sweep("tidy", _TIDY, calls={RENAMED_TABLE, REMOVED_BUCKET, *cancelled})
         commands = re.findall(r"^ +(ebb leftovers .*)", mail, re.MULTILINE)
         for command in commands:
             if "--verbose" in command:
@@ -43,6 +45,12 @@ class Nights:
         listed = self.team.paste("ebb leftovers 'Preview-2*' --json").json["leftovers"]
         require(all(one["kind"] == "pendingDeletion" for one in listed), "only waiting keys may be listed", listed)
         return f"{len(HISTORIES)} previews with {len(made)} resources, and nothing is left after the mail's {len(commands)} commands"
+
+    def has_lost_table(self, made: list[census.Resource]) -> bool:
+        """An older cdkd loses the table for which its cancelled job was waiting. Only then does that preview need a person."""
+        files = Files(self.team.account, [CANCELLED])
+        known = {one.id for one in files.recorded() | files.journaled()}
+        return any(one.has(f"{CANCELLED}-{CARTS.path}") and one.id not in known for one in made)
 
     def sweep(self, name: str, options: dict[str, bool], calls: set[str], **select: str) -> str:
         """Returns its mail, in which exactly the stacks in `calls` have to need attention."""
