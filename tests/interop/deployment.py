@@ -66,10 +66,15 @@ def require(holds: object, what: str, found: object) -> None:
 
 
 def require_deleted(stack: str, output: dict[str, Any]) -> None:
-    """Checks the output or the report of an ordinary stack's teardown."""
+    """Checks the output or the report of a teardown."""
     require(output.get("result") == "Deleted", f"the teardown of {stack} has failed", output)
     _require_known_fields(output)
-    require(not output.get("warnings"), f"the teardown of {stack} may have no warning", output.get("warnings"))
+
+
+def require_no_warning(stack: str, output: dict[str, Any], *, reuses_names: bool = False) -> None:
+    """If cdkd gives a resource the same name in each life, Ebb rightly warns that a retained one will be in the way."""
+    warnings = [one for one in output.get("warnings", []) if not (reuses_names and one.startswith("the next deployment will fail at the name"))]
+    require(not warnings, f"the teardown of {stack} may have no warning", warnings)
 
 
 def _require_known_fields(*outputs: dict[str, Any]) -> None:

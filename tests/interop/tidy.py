@@ -10,7 +10,7 @@ from app import App
 
 from .account import Account
 from .cdkd import Cdkd
-from .deployment import LOG_GROUP, Row, require, require_deleted
+from .deployment import LOG_GROUP, Row, require, require_deleted, require_no_warning
 
 # The app of `apps.js`.
 TIDY = "tidy"
@@ -53,6 +53,7 @@ class Tidy:
         found = self.ebb.tear_down(stack)
         require(found["status"] == "SUCCEEDED", f"the teardown of {stack} has failed", found.get("cause"))
         require_deleted(stack, found["output"])
+        require_no_warning(stack, found["output"])
 
     def entries(self) -> list[Row]:
         keys = self.account.keys("ebb/leftovers/cdkd/Hooks/")
