@@ -22,6 +22,8 @@ HERE = Path(__file__).resolve().parent
 # They are no resources of their own. The checks of the other resources show what they did.
 WITHOUT_CHECK = {"AWS::CloudFormation::Stack", "Custom::S3AutoDeleteObjects", "Custom::VpcRestrictDefaultSG", defaults.ATTACHMENT}
 LOG_GROUP = "AWS::Logs::LogGroup"
+# Before this schema version, cdkd gives a resource the same name in each life of a stack.
+NEW_NAMES = 13
 _RUNS = "ebb/runs/"
 
 
@@ -71,8 +73,9 @@ def require_deleted(stack: str, output: dict[str, Any]) -> None:
     _require_known_fields(output)
 
 
-def require_no_warning(stack: str, output: dict[str, Any], *, reuses_names: bool = False) -> None:
+def require_no_warning(stack: str, output: dict[str, Any], schema: int) -> None:
     """If cdkd gives a resource the same name in each life, Ebb rightly warns that a retained one will be in the way."""
+    reuses_names = schema < NEW_NAMES
     warnings = [one for one in output.get("warnings", []) if not (reuses_names and one.startswith("the next deployment will fail at the name"))]
     require(not warnings, f"the teardown of {stack} may have no warning", warnings)
 

@@ -7,10 +7,7 @@ from dataclasses import dataclass
 from app import App
 from emulator.cloudcontrol_types import KINDS
 
-from .deployment import Deployment, Row, require, require_deleted, require_no_warning
-
-# Before this schema version, cdkd gives a resource the same name in each life of a stack.
-NEW_NAMES = 13
+from .deployment import NEW_NAMES, Deployment, Row, require, require_deleted, require_no_warning
 
 
 @dataclass
@@ -32,12 +29,12 @@ class Lives:
 
     def tear_down(self, retained: tuple[str, ...], **options: bool) -> list[Row]:
         """Returns the resources that are left."""
-        reuses_names = all(state["version"] < NEW_NAMES for state in self.app.states())
+        schema = max(state["version"] for state in self.app.states())
         for stack in self.app.stacks:
             found = self.ebb.tear_down(stack, **options)
             require(found["status"] == "SUCCEEDED", f"the teardown of {stack} has failed", found.get("cause"))
             require_deleted(stack, found["output"])
-            require_no_warning(stack, found["output"], reuses_names=reuses_names)
+            require_no_warning(stack, found["output"], schema)
         return self.app.judge(retained)
 
     def delete_by_hand(self, row: Row) -> None:

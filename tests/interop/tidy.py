@@ -50,10 +50,11 @@ class Tidy:
         return f"{len(listed)} leftovers, {len(left)} after the sweep"
 
     def tear_down(self, stack: str) -> None:
+        schema = json.loads(self.account.read(f"cdkd/{stack}/{self.account.region}/state.json"))["version"]
         found = self.ebb.tear_down(stack)
         require(found["status"] == "SUCCEEDED", f"the teardown of {stack} has failed", found.get("cause"))
         require_deleted(stack, found["output"])
-        require_no_warning(stack, found["output"])
+        require_no_warning(stack, found["output"], schema)
 
     def entries(self) -> list[Row]:
         keys = self.account.keys("ebb/leftovers/cdkd/Hooks/")
