@@ -21,7 +21,7 @@ VERSION = 16
 # The version since which a state can have a field.
 SINCE = {"stackIdFromInstance": 16, "stackInstanceId": 13, "exportNames": 9}
 # These fields of a resource came without a version of their own. The older forms here are from before them.
-UNVERSIONED = ("constructPath", "typedPayloadLeaves")
+UNVERSIONED = ("constructPath", "customResourceStackId", "noEchoLeaves", "observedCaptureMissed", "typedPayloadLeaves")
 _TYPES = (Path(__file__).parents[3] / "docs/reference/supported-types.txt").read_text(encoding="utf-8").splitlines()
 # The types of data get the policy that they have by default. Without one, a state that has no events looks like that of `cdkd import`.
 WITH_POLICY = {line.split()[0] for line in _TYPES if "(data" in line and not line.startswith("AWS::RDS::")}
@@ -40,6 +40,12 @@ class StackBuilder:
     def client(self, service: str) -> Any:
         return self.emulator.client(service, self.region)
 
+    @property
+    def stack_id(self) -> str:
+        """The `StackId` that the stack's custom resources got with their create."""
+        tail = uuid.UUID(bytes=uuid.uuid5(uuid.NAMESPACE_URL, self.name).bytes, version=4)
+        return f"arn:aws:cloudformation:{self.region}:000000000000:stack/{self.name.replace('~', '-')}/{tail}"
+
     def named(self, logical: str) -> str:
         """The physical name that cdkd would give to a resource."""
         return f"{self.name}-{logical}"
@@ -51,8 +57,12 @@ class StackBuilder:
         if attributes:
             row["attributes"] = attributes
         row |= {"dependencies": list(needs), "provisionedBy": by, "constructPath": f"{self.name.replace('~', '/')}/{logical}/Resource"}
+        row["noEchoLeaves"] = []
         if kind.startswith("Custom::") or kind == "AWS::CloudFormation::CustomResource":
-            row["typedPayloadLeaves"] = []
+            row |= {"typedPayloadLeaves": [], "customResourceStackId": self.stack_id}
+        elif "observedProperties" not in fields:
+            # cdkd writes this in their place if it could not read them.
+            row["observedCaptureMissed"] = True
         if kind in WITH_POLICY:
             row["deletionPolicy"] = "Delete"
         row |= fields
