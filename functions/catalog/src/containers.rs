@@ -80,6 +80,7 @@ mod tests {
         "AWS::EMR::Cluster",
         "AWS::HealthImaging::",
         "AWS::IAM::Group",
+        "AWS::IAM::User",
         "AWS::ImageBuilder::Image",
         "AWS::IoT::Policy",
         "AWS::Omics::",

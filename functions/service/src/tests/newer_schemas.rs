@@ -180,6 +180,7 @@ async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     assert_eq!(tear_down(&fixture, run_of("S"), &[]).await.ended.unwrap().result, RunResult::Deleted);
     let (_, saved) = fixture.everything().into_iter().find(|(key, _)| key.starts_with("ebb/rows/")).unwrap();
     let stored: Value = serde_json::from_str(include_str!("../../../../tests/released/5835f0a/rows/life-2.json")).unwrap();
+    let stored = with(stored, "version", json!(20));
     assert_eq!(serde_json::from_str::<Value>(&saved).unwrap(), stored);
 
     let tidy = || run("S", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));

@@ -10,14 +10,15 @@ use serde_json::{Value, json};
 use super::scene::{REGION, TABLE, run_of, tear_down};
 use crate::testing::{Fixture, T, edit};
 
-/// A day after cdkd has written the buckets.
-const NOW: u64 = 1_799_560_000_000;
+/// When cdkd had written the last bucket.
+const WRITTEN_AT: u64 = 1_799_476_000_000;
+const NOW: u64 = WRITTEN_AT + 86_400_000;
 const CANCELLED: &str = "Shop-pr-7-Api";
 
 async fn with(bucket: &RealBucket) -> Fixture {
     let fixture = Fixture::new();
     for (key, body) in bucket.0.iter().filter(|(key, _)| !key.ends_with("/lock.json")) {
-        fixture.put(key, body);
+        fixture.bucket.memory.raw_version(key, Some(body), WRITTEN_AT);
     }
     fixture.wait(NOW - T).await;
     fixture

@@ -15,12 +15,13 @@ async fn a_wave_takes_four_requests() {
     let mut request = {
         let mut segment = Segment::new(&fixture, run.clone());
         segment.plan_after_checks().await;
-        for _ in 0..3 {
+        for wave in 0..3 {
             segment.all(TaskOutcome::Deleted, &[]);
             fixture.calls();
             assert_eq!(segment.plan().await.next, PlanNext::Wave);
             let calls = fixture.calls();
-            assert_eq!(calls.len(), 4, "{calls:?}");
+            // The first one also takes the exports out of cdkd's index.
+            assert_eq!(calls.len(), 4 + usize::from(wave == 0), "{calls:?}");
         }
         segment.all(TaskOutcome::Deleted, &[]);
         segment.request

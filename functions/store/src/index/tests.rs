@@ -177,7 +177,7 @@ async fn states_that_cannot_be_read_or_parsed_are_read_each_time() {
 /// The index may be corrupt, have a newer version, or be denied.
 #[tokio::test(start_paused = true)]
 async fn without_a_usable_index_every_state_is_read() {
-    for (body, is_written) in [("{", true), (r#"{"indexVersion": 6, "states": {}}"#, false), ("[]", true)] {
+    for (body, is_written) in [("{", true), (r#"{"indexVersion": 7, "states": {}}"#, false), ("[]", true)] {
         let bucket = with_stacks(20);
         bucket.memory.raw_put(&states_index("cdkd"), body);
         assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20, "{body}");
@@ -266,7 +266,7 @@ async fn assert_is_rebuilt(old: &str) {
         assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20);
         assert_eq!(bucket.rules.requests(), expected);
     }
-    assert_eq!(json::member(&bucket.memory.snapshot()[&states_index("cdkd")], "indexVersion"), Some(5));
+    assert_eq!(json::member(&bucket.memory.snapshot()[&states_index("cdkd")], "indexVersion"), Some(INDEX_VERSION));
 }
 
 #[tokio::test(start_paused = true)]

@@ -54,7 +54,7 @@ async fn if_finish_of_a_partial_run_is_killed_the_state_keeps_the_resources_that
         assert_eq!(fixture.body(&key("S").state()), Some(kept.clone()), "killed after {call_limit}");
         assert!(has(&fixture, &key("S").create_tokens()) && has(&fixture, &key("S").rollback_journal()));
         assert_eq!((fixture.lock("S"), fixture.lock("S~Child")), (None, None), "killed after {call_limit}");
-        assert_eq!(exported(&fixture), ["Url", "Other"], "killed after {call_limit}");
+        assert_eq!(exported(&fixture), ["Other"], "killed after {call_limit}");
     }
 }
 

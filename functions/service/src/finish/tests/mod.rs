@@ -288,7 +288,7 @@ async fn if_the_ledger_cannot_be_deleted_the_state_stays() {
     assert_eq!((&answer["error"], &answer["output"]["exitCode"]), (&json!("LedgerNotDeletable"), &json!(2)));
     assert!(has(&fixture, &key("S").state()) && has(&fixture, &key("S").create_tokens()));
     assert!(!has(&fixture, &key("S").rollback_journal()));
-    assert!(exported(&fixture).contains(&"Url".to_owned()));
+    assert!(!exported(&fixture).contains(&"Url".to_owned()), "its resources are gone");
     assert_eq!((fixture.lock("S"), fixture.lock("S~Child")), (None, None));
     assert!(!fixture.stored().unwrap().stacks["S"].removed);
 }

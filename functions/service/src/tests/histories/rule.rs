@@ -27,7 +27,8 @@ async fn assert_nothing_is_lost(preview: &Preview) {
     for entry in
         list.iter().filter(|entry| !matches!(entry.kind, Kind::PendingDeletion | Kind::LogGroup) && !entry.is_begun_create())
     {
-        assert!(preview.exists(&entry.physical_id) && entry.resource_type != "AWS::S3::BucketPolicy", "{entry:?}");
+        let is_mere_part = entry.kind == Kind::Orphan && entry.resource_type == "AWS::S3::BucketPolicy";
+        assert!(preview.exists(&entry.physical_id) && !is_mere_part, "{entry:?}");
     }
 }
 
@@ -42,6 +43,10 @@ async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost
     for name in names {
         let in_both_forms = |options: Value| RecordedHistory::in_both_forms(&name).map(|history| (history, options.clone()));
         for (history, options) in [json!({}), all_options()].into_iter().flat_map(in_both_forms) {
+            // Today's cdkd takes no bucket over, so the one that `cdkd destroy` has retained stays unknown here, too.
+            if name == "bucket-taken-over" && history.aws.len() > RecordedHistory::read(&name).unwrap().aws.len() {
+                continue;
+            }
             let mut preview = Preview::from_history(history).await;
             let mut dry = options.clone();
             dry["dryRun"] = true.into();
