@@ -20,13 +20,7 @@ const WITHOUT_A_CASE: &[(&str, &[&str])] = &[
     ("a stage that serves it stops no teardown", &["AWS::ApiGateway::Deployment"]),
     (
         "the delete itself removes all that is attached",
-        &[
-            "AWS::IAM::AccessKey",
-            "AWS::IAM::InstanceProfile",
-            "AWS::IAM::Policy",
-            "AWS::IAM::User",
-            "AWS::IAM::UserToGroupAddition",
-        ],
+        &["AWS::IAM::AccessKey", "AWS::IAM::InstanceProfile", "AWS::IAM::Policy", "AWS::IAM::UserToGroupAddition"],
     ),
     (
         "the provider reads nothing, and AWS's error tells of the composite alarm",

@@ -27,9 +27,25 @@ struct OpenEntry<'a> {
     meant: Vec<Identity>,
 }
 
+/// Whether the entry of a nested stack counts although its state is gone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum GoneStacks {
+    LeftOut,
+    Included,
+}
+
 impl StillLeft<'_> {
     /// Returns the open entries of these lists that no state records.
     pub async fn among(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+        self.find(lists, now, GoneStacks::LeftOut).await
+    }
+
+    /// Returns the same, and also the nested stacks that are gone, because only a run removes their entries.
+    pub async fn worth_a_run(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+        self.find(lists, now, GoneStacks::Included).await
+    }
+
+    async fn find(self, lists: &[StackList], now: Millis, gone: GoneStacks) -> Result<Vec<(StackRef, Entry)>, BucketError> {
         let mut open = Vec::new();
         for StackList { stack, list } in lists {
             for entry in list.iter().flat_map(|list| list.open(now)) {
@@ -58,8 +74,8 @@ impl StillLeft<'_> {
             {
                 continue;
             }
-            // A nested stack is gone when its state is.
-            if entry.nested_stack().is_some_and(|nested| !states.has_stack(&StackKey::new(prefix, &nested, &stack.region))) {
+            let nested = entry.nested_stack().map(|nested| StackKey::new(prefix, &nested, &stack.region));
+            if gone == GoneStacks::LeftOut && nested.is_some_and(|key| !states.has_stack(&key)) {
                 continue;
             }
             if entry.kind != Kind::PendingDeletion || !self.is_rescued(entry, &stack.region, &states).await? {

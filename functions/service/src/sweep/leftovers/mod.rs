@@ -216,7 +216,7 @@ impl Lists<'_> {
             }
             let still_left = StillLeft { bucket, index: &deps.index, prefix, ignored: &deps.guardrails.ignored_prefixes };
             let mut open: BTreeMap<StackRef, BTreeSet<String>> = BTreeMap::new();
-            for (stack, entry) in still_left.among(&all, deps.services.clock.now()).await? {
+            for (stack, entry) in still_left.worth_a_run(&all, deps.services.clock.now()).await? {
                 open.entry(stack).or_default().insert(entry.key());
             }
             let listed = all.into_iter().map(|stack_list| ListOfStack {
