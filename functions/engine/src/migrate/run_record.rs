@@ -19,6 +19,8 @@ const PROTECTED_AGAIN: &str = "deletion protection is on again";
 /// The last version that has causes and final snapshots only in sentences.
 const LAST_IN_WORDS: u64 = 2;
 const FIRST_WITH_CANDIDATES: u64 = 6;
+/// Up to version 10, a resource failed with this code if Ebb could not read its `DeletionPolicy`.
+const UNKNOWN_POLICY: &str = "UnknownDeletionPolicy";
 
 /// Parses a run record of this or an earlier version into today's form. A record of a newer release is an error.
 pub fn run_record(body: &[u8]) -> Result<RunRecord, RecordError> {
@@ -64,6 +66,12 @@ fn open_earlier_version(body: &[u8]) -> Option<RunRecord> {
         rename_old_fields(Some(&mut record), RECORD);
         rename_old_fields(record.get_mut("runError"), RUN_ERROR);
         record.get_mut("resources")?.as_object_mut()?.values_mut().try_for_each(row)?;
+    }
+    for row in record.get_mut("resources")?.as_object_mut()?.values_mut() {
+        // No run has this cause any more. As a plain name, it is still shown.
+        if row["reason"]["ebb"] == UNKNOWN_POLICY {
+            row["reason"] = json!(Reason::aws(UNKNOWN_POLICY));
+        }
     }
     Some(RunRecord { record_version: RECORD_VERSION, ..serde_json::from_value(record).ok()? })
 }
@@ -113,4 +121,18 @@ fn protection(memo: &Value, message: &str) -> Option<Protection> {
     };
     let was = json::texts(&memo["protectionLevel"]).first().copied().unwrap_or("true").to_owned();
     Some(if message.contains(PROTECTED_AGAIN) { Protection::Restored } else { Protection::Removed { at, was } })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_with_the_code_for_an_unknown_policy_opens() {
+        let stored = include_str!(
+            "../../../../tests/released/bf7169e/bucket/ebb/runs/cdkd/Partial/us-east-1/20270106T063043076Z-2e90f506.json"
+        );
+        let record = run_record(stored.replace("\"Denied\"", "\"UnknownDeletionPolicy\"").as_bytes()).unwrap();
+        assert_eq!(record.resources["Partial/Jobs"].reason.as_ref().map(Reason::name), Some(UNKNOWN_POLICY));
+    }
 }
