@@ -27,6 +27,7 @@ async fn a_delete_without_an_answer_is_unsettled_until_one_fails_for_certain() {
     let app = shop();
     for (trouble, expected) in [
         (Trouble::Fails(Code::Denied.into()), Value::Null),
+        (Trouble::Fails(Code::HandlerDidNotComplete.into()), Value::Null),
         (Trouble::Hangs, json!(["Orders"])),
         (Trouble::Fails(Code::Denied.into()), Value::Null),
     ] {

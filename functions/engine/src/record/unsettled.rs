@@ -11,15 +11,10 @@ use ebb_model::{Code, StateDoc};
 use super::{ResourceRecord, RunRecord};
 use crate::Status;
 
-/// After a delete has failed for one of these reasons, AWS or a handler may still carry it out.
-const WITHOUT_ANSWER: [Code; 6] = [
-    Code::CallbackContextTooLarge,
-    Code::FenceClosed,
-    Code::HandlerDidNotComplete,
-    Code::NoAnswer,
-    Code::ResourceTimeout,
-    Code::WorkerCrashed,
-];
+/// After a delete has failed for one of these reasons, AWS or a handler may still carry it out. A handler that has
+/// crashed is none of them, because cdkd would then refuse the deployment that repairs it.
+const WITHOUT_ANSWER: [Code; 5] =
+    [Code::CallbackContextTooLarge, Code::FenceClosed, Code::NoAnswer, Code::ResourceTimeout, Code::WorkerCrashed];
 
 impl ResourceRecord {
     /// Says whether the run has begun to delete it, and does not know how that has ended.
