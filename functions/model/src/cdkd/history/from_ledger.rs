@@ -35,7 +35,8 @@ impl History {
         let Some(id) = create.created_id.as_ref().or(create.name.as_ref()) else { return false };
         let Name(resource_type, id) = Name::new(&create.resource_type, id);
         let mut known = self.recorded.iter().chain(self.seen.keys());
-        known.any(|Name(known_type, known_id)| *known_type == resource_type && known_id.contains(&id))
+        let has_name = |known_id: &str| known_id == id || known_id.split([':', '/']).any(|part| part == id);
+        known.any(|Name(known_type, known_id)| *known_type == resource_type && has_name(known_id))
     }
 }
 
