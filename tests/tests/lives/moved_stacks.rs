@@ -117,6 +117,24 @@ fn what_someone_has_saved_before_the_move_outlives_every_night() {
 }
 
 #[test]
+fn the_confirmed_delete_of_its_next_life_does_not_end_its_saving() {
+    for (stack, options) in
+        [(PARENT, and(all(), "confirmResources", json!(["Inner"]))), (NESTED, json!({"allowNestedChild": true}))]
+    {
+        let mut story = Story::default();
+        deploy(&mut story, "Retain");
+        move_it(&mut story, Mover::Ebb);
+        assert!(story.retain(PARENT, &["Inner"]).is_complete(), "{story}");
+        story.deploy(NESTED, &[&table("Second")]);
+        story.deploy(PARENT, &[&nested_stack(PARENT, "Inner").retained()]);
+        story.tear_down(stack, options);
+        story.is_gone(&[&table("Second")]);
+        night(&mut story, all());
+        story.stays(&[&orders()]);
+    }
+}
+
+#[test]
 fn a_dismissal_outlives_every_night() {
     let mut story = Story::default();
     deploy(&mut story, "Retain");

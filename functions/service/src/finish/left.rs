@@ -2,7 +2,6 @@
 
 use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun};
 use ebb_engine::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
-use ebb_engine::marks::changes;
 use ebb_engine::older_cdkd::adoption::push_warning;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::request::label;
@@ -56,7 +55,7 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &R
         return Vec::new();
     }
     let ended = match state_file::graph(bucket, record).await {
-        Some(graph) => marks::write(bucket, clock, changes::after_deletes(record, &graph)).await.map_err(|error| error.message),
+        Some(graph) => marks::end_after_deletes(bucket, clock, record, &graph).await.map_err(|error| error.message),
         None => Err("the state could not be read".to_owned()),
     };
     ended.err().map(|why| format!("notes on deleted resources may stay in the state bucket: {why}")).into_iter().collect()

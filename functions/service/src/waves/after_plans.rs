@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_engine::RunRecord;
-use ebb_engine::marks::changes;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::retention::causes::retained_elsewhere;
 use ebb_model::request::PlanName;
@@ -63,7 +62,7 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &PlannerDeps)
     }
     try_at_once(writes).await?;
     record.delete_as_planned()?;
-    marks::write(overlay, clock, changes::after_deletes(&record, &graph)).await?;
+    marks::end_after_deletes(overlay, clock, &record, &graph).await?;
     let states: Vec<&StateFile> = files.all().collect();
     for file in states {
         if record.counts().is_clean() {

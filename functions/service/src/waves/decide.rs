@@ -2,7 +2,6 @@
 
 use ebb_api::payload::PlanRequest;
 use ebb_engine::leftovers::facts_in_states::note_facts;
-use ebb_engine::marks::changes;
 use ebb_engine::retention::causes::Causes;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, waves};
@@ -36,7 +35,7 @@ impl Planner<'_> {
         }
         let has_changed = !had_begun || other_stacks::count(&next) > marked;
         Box::pin(what_stays::write(self.at(), &mut next, graph, files, has_changed)).await?;
-        marks::write(self.bucket, &*self.deps.services.clock, changes::after_deletes(&next, graph)).await?;
+        marks::end_after_deletes(self.bucket, &*self.deps.services.clock, &next, graph).await?;
         Ok(next)
     }
 

@@ -47,6 +47,21 @@ pub(crate) async fn retained_in(
     Ok(warnings)
 }
 
+/// Returns the stacks to which the nested stack `source` may have moved in any of its lives, with those that are nested in them.
+pub(crate) async fn moved_from(bucket: &dyn Bucket, source: &StackKey) -> Result<Vec<StackKey>> {
+    let Some(start) = start_of_detached(&source.stack) else { return Ok(Vec::new()) };
+    let mut copies = Vec::new();
+    for key in keys_under(bucket, &format!("{}/{start}", source.prefix)).await? {
+        if let Some(StateKey::Regional(copy)) = parse_state_key(&source.prefix, &key)
+            && copy.region == source.region
+            && may_be_detached(&copy.stack, &source.stack)
+        {
+            copies.push(source.sibling(&copy.stack));
+        }
+    }
+    Ok(copies)
+}
+
 #[derive(Debug, derive_more::From)]
 enum NotMoved {
     /// cdkd would not move it either. Nothing was written.
@@ -155,16 +170,7 @@ impl Mover<'_> {
     /// Makes the last step for each copy whose source a move has deleted, the outermost last. It finds them by their names, because
     /// no source is left that could tell.
     async fn complete(self, source: &StackKey) -> Result<(), NotMoved> {
-        let Some(start) = start_of_detached(&source.stack) else { return Ok(()) };
-        let mut copies = Vec::new();
-        for key in keys_under(self.bucket, &format!("{}/{start}", source.prefix)).await.map_err(RunError::from)? {
-            if let Some(StateKey::Regional(copy)) = parse_state_key(&source.prefix, &key)
-                && copy.region == source.region
-                && may_be_detached(&copy.stack, &source.stack)
-            {
-                copies.push(source.sibling(&copy.stack));
-            }
-        }
+        let mut copies = moved_from(self.bucket, source).await?;
         copies.sort_by_key(|copy| std::cmp::Reverse(copy.stack.len()));
         for key in copies {
             // One that Ebb cannot read is of an earlier life.
