@@ -182,3 +182,32 @@ fn one_with_exports_stays_under_its_name_with_a_warning() {
     story.check(story.has_state(NESTED) && !story.has_state(MOVED) && !story.has_state(PARENT), "only the parent goes");
     story.check(output["warnings"].to_string().contains("has exports"), "a warning says why");
 }
+
+#[test]
+fn the_next_teardown_finishes_a_move_that_was_interrupted() {
+    for (policy, options) in [("Retain", data()), ("Delete", json!({"retainResources": ["Inner"]}))] {
+        let mut story = Story::default();
+        deploy(&mut story, policy);
+        story.deny(Some(|operation, key| operation.starts_with("Delete") && key.ends_with("~Inner/us-east-1/state.json")));
+        story.tear_down(PARENT, options);
+        story.check(story.has_state(PARENT) && story.state(NESTED)["detachingTo"] == MOVED, "the move has only begun");
+        story.deny(None);
+        move_it(&mut story, Mover::Ebb);
+        story.check(story.state(MOVED)["detachedFrom"]["complete"] == true && !story.has_state(PARENT), "all is done");
+        story.stays(&[&orders()]);
+    }
+}
+
+#[test]
+fn a_move_that_lacks_only_its_last_step_ends_with_the_parent() {
+    for options in [data(), all()] {
+        let mut story = Story::default();
+        deploy(&mut story, "Retain");
+        let mut copy = moved_by_cdkd();
+        copy["detachedFrom"].as_object_mut().unwrap().remove("complete");
+        story.deploy_state(&copy);
+        story.remove_state(NESTED);
+        story.tear_down(PARENT, options);
+        story.check(story.state(MOVED)["detachedFrom"]["complete"] == true && !story.has_state(PARENT), "all is done");
+    }
+}

@@ -202,7 +202,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
                 recorded.is_deleted() || recorded.is_retained_by_request() || Fate::from_record(run, stack, row).is_deleted()
             };
             let children = children.filter(|row| row.is_nested_stack() && is_checked(row));
-            rows.extend(children.map(|row| (stack.clone(), row.logical_id)));
+            rows.extend(children.map(|row| (stack.clone(), Fate::from_record(run, stack, &row).is_retained(), row.logical_id)));
         }
         if rows.is_empty() {
             break;
@@ -212,7 +212,7 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
             return Err(RunResult::MalformedState.because(message));
         }
         level.clear();
-        for (parent, logical_id) in rows {
+        for (parent, is_retained, logical_id) in rows {
             let child = nesting::nested_name(&parent, &logical_id);
             let key = run.key().sibling(&child);
             let file = state_file::read_accepting(bucket, &key, at.guardrails.schemas);
@@ -220,6 +220,8 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
             // The run has no lock of a nested stack with only a journal, so that is a stray.
             let Some(file) = file.map(|file| file.filter(|file| !file.is_of_journal())).transpose() else { continue };
             match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
+                // An earlier teardown has begun to move it, and this one finishes that.
+                Ok(file) if is_retained && file.doc.is_being_detached() => {}
                 Ok(file) => {
                     files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     // No further state is read. Counting the values takes time, so that is done once at the end.

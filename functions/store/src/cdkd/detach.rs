@@ -26,7 +26,7 @@ pub(crate) async fn retained_in(
 ) -> Result<Vec<String>> {
     let mut warnings = Vec::new();
     for (logical_id, row) in record.in_stack(&parent.stack) {
-        if row.resource_type != "AWS::CloudFormation::Stack" || row.status != Status::Retained {
+        if row.resource_type != "AWS::CloudFormation::Stack" || !matches!(row.status, Status::Retained | Status::Deleted) {
             continue;
         }
         let source = parent.sibling(&nesting::nested_name(&parent.stack, logical_id));
@@ -34,7 +34,10 @@ pub(crate) async fn retained_in(
         if record.stacks.keys().any(|stack| nesting::is_within(stack, &source.stack)) {
             continue;
         }
-        match (Mover { bucket, clock }).detach(&source).await {
+        let mover = Mover { bucket, clock };
+        // A nested stack without a state counts as deleted, but an interrupted move may have taken its state.
+        let moved = if row.status == Status::Retained { mover.detach(&source).await } else { mover.complete(&source).await };
+        match moved {
             Ok(()) => {}
             Err(NotMoved::Failed(error)) => return Err(error),
             Err(NotMoved::Because(why)) => warnings.push(text::display(&format!(

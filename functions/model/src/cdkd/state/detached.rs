@@ -57,7 +57,7 @@ impl StateDoc {
 
     /// Says whether this is the source or the copy of a move that has not ended. Both then record the same resources. A field that
     /// Ebb cannot read counts, too.
-    pub(crate) fn is_being_detached(&self) -> bool {
+    pub fn is_being_detached(&self) -> bool {
         let has = |field: &str| self.member(field).is_some_and(|value| !value.is_null());
         has(TO) || has(FROM) && !self.detached_from().is_some_and(|from| from.complete)
     }
