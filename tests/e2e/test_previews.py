@@ -215,17 +215,22 @@ def test_termination_protection_fails_the_job_and_names_the_input_that_helps(tea
     assert team.run("schedule", remove_protection="true").code == 0 and exist(stack) == [False]
 
 
-def test_a_nested_stack_that_outlives_its_parent_is_named_until_it_is_deleted(team, ebb):
+@pytest.mark.parametrize("is_moved", [True, False])
+def test_a_retained_nested_stack_stays_and_is_named_if_it_cannot_move(team, ebb, is_moved):
     parent, nested = team.deploy("42"), team.deploy("42~Search")
-    nested.write(parentStack=parent.name, parentLogicalId="Search", parentRegion=REGION, lastModified=days_ago(2))
+    exports = {} if is_moved else {"outputs": {"Url": "value"}, "exportNames": ["Url"]}
+    nested.write(parentStack=parent.name, parentLogicalId="Search", parentRegion=REGION, lastModified=days_ago(2), **exports)
     arn = f"arn:cdkd-local:{REGION}:000000000000:nested-stack/{parent.name}/Search"
     parent.add("Search", "AWS::CloudFormation::Stack", arn, {"TemplateURL": "local"}, deletionPolicy="Retain")
     parent.write(lastModified=days_ago(2))
     del parent.rows["Search"]
     team.pull(42, closed_days_ago=1)
     for job in (team.run("schedule"), team.run("schedule")):
-        assert job.code != 0 and nested.name in job.annotations("error")[0] and exist(parent, nested) == [False, True]
-    assert ebb("destroy", nested.name, "--allow-nested-child", "--yes").code == 0 and team.run("schedule").code == 0
+        assert (job.code == 0, parent.survivors(), nested.survivors()) == (is_moved, [], list(nested.rows))
+        assert is_moved or nested.name in job.annotations("error")[0]
+    (left,) = (key.split("/")[1] for key in team.app.keys(f"cdkd/{parent.name}") if key.endswith("/state.json"))
+    assert left.startswith(f"{parent.name}-Search-retained-" if is_moved else nested.name)
+    assert ebb("destroy", left, "--allow-nested-child", "--yes").code == 0 and team.run("schedule").code == 0
 
 
 def test_the_job_warns_of_a_table_that_a_cancelled_first_deployment_has_left(team):

@@ -67,8 +67,9 @@ def test_a_saved_nested_stack_and_its_table_stay_until_a_teardown_names_that_sta
     assert survivors_of_another_life(app, taking_over(child, ORDERS, "OldUnnested")) == [ORDERS]
     write_with_parent(child)
     assert outcome(app.tear_down("OldParent", **ALL)) == DELETED
-    assert (child.survivors(), list(app.state(child.name)["resources"])) == ([ORDERS], [ORDERS])
-    assert outcome(app.tear_down(child.name, allowNestedChild=True, **ALL)) == DELETED
+    (moved,) = (key.split("/")[1] for key in app.keys("cdkd/OldParent-Child-retained-") if key.endswith("/state.json"))
+    assert (child.survivors(), list(app.state(moved)["resources"])) == ([ORDERS], [ORDERS])
+    assert outcome(app.tear_down(moved, allowNestedChild=True, **ALL)) == DELETED
     assert child.survivors() == []
 
 

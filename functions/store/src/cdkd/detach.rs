@@ -5,7 +5,6 @@
 //! repeated.
 
 use ebb_engine::{RunRecord, Status};
-use ebb_model::cdkd::deployment::DEPLOYED_AT;
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::cdkd::state::detached::{DetachedFrom, may_be_detached, start_of_detached};
 use ebb_model::cdkd::state::{Journal, RetainedFile, ledger};
@@ -14,7 +13,7 @@ use ebb_model::{Bucket, Clock, Layout, Object, Put, Result, Row, RunError, RunRe
 
 use crate::bucket::if_unchanged;
 use crate::bucket::if_unchanged::ChangeError;
-use crate::cdkd::state_file;
+use crate::cdkd::state_file::{self, DEPLOYED_BEFORE_MOVE};
 use crate::keys_under;
 
 /// Moves the nested stacks that the run retains in the stack `parent`. Returns a warning for each that has to stay where it is.
@@ -215,7 +214,7 @@ impl Mover<'_> {
     /// Writes a state with the metadata of `original`, and returns its ETag. A move is no deployment, so the state keeps its age.
     async fn write(self, key: &StackKey, body: Vec<u8>, original: &Object, etag: Option<&str>) -> Result<String> {
         let mut metadata = original.metadata.clone();
-        metadata.extend(state_file::deployed_at(original).map(|at| (DEPLOYED_AT.to_owned(), at.to_string())));
+        metadata.extend(state_file::deployed_at(original).map(|at| (DEPLOYED_BEFORE_MOVE.to_owned(), at.to_string())));
         let state = key.state();
         let written = if_unchanged::write(self.bucket, self.clock, &state, Put { metadata, ..Put::json(body) }, etag).await;
         written.map_err(|error| changed(&state, error))

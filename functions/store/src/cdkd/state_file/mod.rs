@@ -27,6 +27,8 @@ use crate::bucket::if_unchanged::ChangeError;
 const LARGE: usize = 256 << 10;
 /// In the metadata: [`StateFile::legacy_etag`].
 const LEGACY_ETAG: &str = "ebb-legacy-etag";
+/// In the metadata of a state that Ebb has moved, in place of [`DEPLOYED_AT`], which would also say that a teardown has trimmed it.
+pub(crate) const DEPLOYED_BEFORE_MOVE: &str = "ebb-deployed-before-move";
 
 #[derive(Clone, derive_more::Debug)]
 pub struct StateFile {
@@ -195,7 +197,12 @@ fn parsed(key: &StackKey, layout: Layout, object: Object, schemas: Schemas) -> R
 
 /// When cdkd wrote a state, by the clock of S3.
 pub fn deployed_at(object: &Object) -> Option<Millis> {
-    object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified)
+    object
+        .metadata
+        .get(DEPLOYED_AT)
+        .or(object.metadata.get(DEPLOYED_BEFORE_MOVE))
+        .and_then(|at| at.parse().ok())
+        .or(object.last_modified)
 }
 
 async fn get(bucket: &dyn Bucket, key: &str) -> Result<Option<Object>> {
