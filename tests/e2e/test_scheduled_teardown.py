@@ -72,13 +72,15 @@ def test_a_schedule_deletes_a_saved_nested_stack_but_no_data_that_is_saved_itsel
     parent.add("Store", "AWS::CloudFormation::Stack", f"arn:cdkd-local:{REGION}:000000000000:nested-stack/Site/Store", {})
     parent.write()
     assert "save the data itself" in add(ebb, tmp_path, "before", stack=child.name, allowNestedChild=True)
+    assert "schedule before may delete more" in ebb("list", "Site*").out
     assert ebb("retain", "Site", "Site~Store/Orders").code == 0
     assert ebb("destroy", "Site", "--retain-resource", "Store", "--yes").code == 0
     app.wait_for_keepers()
     (moved,) = (key.split("/")[1] for key in app.keys("cdkd/Site-Store-retained-") if key.endswith("/state.json"))
-    add(ebb, tmp_path, "store", stack=moved, allowNestedChild=True)
+    assert "save the data itself" in add(ebb, tmp_path, "store", stack=moved, allowNestedChild=True)
 
-    for shown in (ebb("leftovers", "Site"), ebb("list", "Site*")):
-        assert "not known" in shown.out and "may delete more" in shown.out + shown.err and "deleted in part" not in shown.out, shown
+    shown = ebb("list", "Site*")
+    assert "by the schedule store" in shown.out and "deleted in part" not in shown.out, shown
+    assert "not known" in ebb("leftovers", "Site").out
     app.emulator.wait(app.emulator.fire_schedule("store", "ebb"))
     assert child.survivors() == ["Orders"]

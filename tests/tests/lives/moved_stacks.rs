@@ -117,6 +117,18 @@ fn what_someone_has_saved_before_the_move_outlives_every_night() {
 }
 
 #[test]
+fn a_teardown_that_names_it_confirms_its_saving_but_not_that_of_its_data() {
+    for (saved, stays) in [("Inner", false), ("Orders", true)] {
+        let mut story = Story::default();
+        deploy(&mut story, "Retain");
+        assert!(story.retain(PARENT, &[saved]).is_complete(), "{story}");
+        move_it(&mut story, Mover::Ebb);
+        story.tear_down(MOVED, json!({"allowNestedChild": true}));
+        story.check(!story.has_state(MOVED) && story.exists(&orders()) == stays, "only data that is saved itself stays");
+    }
+}
+
+#[test]
 fn the_confirmed_delete_of_its_next_life_does_not_end_its_saving() {
     for (stack, options) in
         [(PARENT, and(all(), "confirmResources", json!(["Inner"]))), (NESTED, json!({"allowNestedChild": true}))]

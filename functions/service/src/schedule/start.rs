@@ -118,7 +118,8 @@ impl Start {
     /// The nested stack that it may tear down without its parent.
     pub(super) fn nested_stack(&self) -> Option<&str> {
         let request = self.request.as_ref()?;
-        (self.is_of_nested_stack() && request.options.allow_nested_child).then_some(&request.stack)
+        let may_have_moved = request.stack.contains("-retained-");
+        ((self.is_of_nested_stack() || may_have_moved) && request.options.allow_nested_child).then_some(&request.stack)
     }
 
     /// Whether it tears down a nested stack alone, which no sweep does.

@@ -20,6 +20,7 @@ async fn with(bucket: &RealBucket) -> Fixture {
     for (key, body) in bucket.0.iter().filter(|(key, _)| !key.ends_with("/lock.json")) {
         fixture.bucket.memory.raw_version(key, Some(body), WRITTEN_AT);
     }
+    fixture.bucket.memory.written_at(WRITTEN_AT);
     fixture.wait(NOW - T).await;
     fixture
 }

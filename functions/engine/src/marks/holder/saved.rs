@@ -2,7 +2,9 @@
 //! `retainResources`.
 
 use ebb_model::cdkd::identity::Hash;
+use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::id::execution::run_id;
+use ebb_model::id::nesting;
 use ebb_model::{ResourceId, Run, StackKey, text};
 
 use super::needs::FoundAs;
@@ -27,9 +29,16 @@ impl Holder {
     /// Says whether the data was saved with its nested stack, and is still in that stack. The choice about the stack then decides
     /// instead of this entry, so that a person confirms the stack once, and not each data store in it.
     pub(crate) fn yields_to_stack_of(&self, run: &Run, node: &Node) -> bool {
-        self.meaning() == Meaning::Choice(Chosen::WithItsStack)
-            && self.is_of_stack(run)
-            && ResourceId::in_stack("", &self.id).stack == node.stack
+        let stack = ResourceId::in_stack("", &self.id).stack;
+        let is_still_there = self.is_of_stack(run) && stack == node.stack;
+        self.meaning() == Meaning::Choice(Chosen::WithItsStack) && (is_still_there || self.has_moved_to_named_stack(run, stack))
+    }
+
+    /// Says whether the run confirms a stack to which this entry's nested `stack`, or one around it, has moved.
+    fn has_moved_to_named_stack(&self, run: &Run, stack: &str) -> bool {
+        let is_in_place = self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region);
+        let mut earlier_names = nesting::stacks_around(stack).chain([stack]);
+        run.options.allow_nested_child && is_in_place && earlier_names.any(|earlier| may_be_detached(&run.stack, earlier))
     }
 
     /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.
