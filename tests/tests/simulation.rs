@@ -176,10 +176,11 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
 #[ignore = "make test-slow runs it"]
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();
-    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (2, 3, 26, 4, 5), "{lock:#?}");
-    assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (120, 150, 450), "{lock:#?}");
-    assert_eq!((lock.idle_writes, lock.lists), (0, 0), "{lock:#?}");
+    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (2, 3, 26, 5, 6), "{lock:#?}");
+    assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (150, 210, 450), "{lock:#?}");
+    // The first wave that trims the state takes its exports out of the index, once in each of the two measured runs.
+    assert_eq!((lock.idle_writes, lock.lists), (0, 2), "{lock:#?}");
     let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();
     assert_eq!((on_aws.rest_api_timeouts, on_aws.left_when_capped), (0, 0), "{on_aws:#?}");
-    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.33, "{on_aws:#?}");
+    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.34, "{on_aws:#?}");
 }

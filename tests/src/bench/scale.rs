@@ -239,10 +239,10 @@ mod tests {
     #[ignore = "make test-slow runs it"]
     fn the_index_saves_reads_of_a_thousand_stacks() {
         let expected = Scale {
-            reads_one_of_1000: 23,
-            reads_one_of_1000_under_3_prefixes: 28,
-            reads_sweep_of_1000_cold: 1_346,
-            reads_sweep_of_1000_warm: 357,
+            reads_one_of_1000: 24,
+            reads_one_of_1000_under_3_prefixes: 29,
+            reads_sweep_of_1000_cold: 1_356,
+            reads_sweep_of_1000_warm: 367,
         };
         assert_eq!(measure().unwrap(), expected);
     }

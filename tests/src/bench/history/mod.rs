@@ -136,7 +136,7 @@ mod tests {
         let (few, many) = costs.split_at(costs.len() / 2);
         let counts = Vec::from_iter(few.iter().zip(many).map(|(few, many)| (few.what, few.requests, many.requests)));
         let expected = [
-            ("the first plan, which writes the indexes", 69, 99),
+            ("the first plan, which writes the indexes", 70, 100),
             ("tidy, none due", 70, 130),
             ("leftovers, none due", 164, 301),
             ("leftovers STACK", 37, 37),
@@ -145,8 +145,8 @@ mod tests {
             ("leftovers, all due, with a limit", 137, 298),
             ("widget, all due", 123, 214),
             ("leftovers dismiss STACK", 31, 31),
-            ("plan", 34, 34),
-            ("teardown", 109, 109),
+            ("plan", 35, 35),
+            ("teardown", 111, 111),
         ];
         assert_eq!(counts, expected);
     }
