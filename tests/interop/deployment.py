@@ -87,7 +87,7 @@ def _require_known_fields(*outputs: dict[str, Any]) -> None:
 
 @contextlib.contextmanager
 def knowing_all_fields(account: Account) -> Iterator[None]:
-    """Fails if a run in the `with` has met a field that Ebb does not know. Its report says so, whoever has started it."""
+    """Fails if a teardown that starts inside the `with` block names an unknown field of cdkd in its report."""
     before = set(account.keys(_RUNS))
     yield
     _require_known_fields(*(json.loads(account.read(key)) for key in account.keys(_RUNS) if key.endswith(".report.json") and key not in before))

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::{Millis, is_masked};
 
-/// One side may have cut or rounded the fraction. Nobody deletes a resource and creates it again within that time.
+/// Two times that are closer than this count as one, because cdkd or AWS may have rounded to whole seconds.
 const SAME_INSTANT: Millis = 1000;
 /// In seconds, the year 2001. A smaller number is no time of creation.
 const EARLIEST_SECONDS: f64 = 1e9;
