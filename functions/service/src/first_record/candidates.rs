@@ -21,7 +21,7 @@ use ebb_store::try_at_once;
 
 use crate::handlers::planner::PlannerDeps;
 use crate::neighbours::{Inside, Neighbourhood};
-use crate::survey::run_scope;
+use crate::survey::{detached, run_scope};
 
 /// Each one costs a call of a worker, and room in the run record.
 const MOST_CANDIDATES: usize = 500;
@@ -77,6 +77,10 @@ pub(super) async fn find(
     let ledgers = try_at_once(Vec::from_iter(keys.iter().map(|key| sent_creates(at.bucket, key))));
     let (gaps_in_versions, ledgers) = tokio::try_join!(versions.add_to(&mut history, at.bucket), ledgers)?;
     let mut gaps = [events.gaps.0.clone(), gaps_in_versions.0].concat();
+    if let Some(before_move) = Box::pin(detached::events_before_move(at, files, events)).await? {
+        history.add_creates_before_move(&states, &before_move.runs);
+        gaps.extend(before_move.gaps.0);
+    }
     for (stack, journal) in &surveyed.journals {
         history.add_journal(stack, journal);
     }
@@ -90,7 +94,7 @@ pub(super) async fn find(
         history.note_gap();
     }
     let made = nodes.iter().filter_map(|node| Some((node.id.clone(), history.made(&node.row)?))).collect();
-    let imported = doubts::imported(nodes, at.run, &history);
+    let imported = doubts::imported(nodes, at.run, states.get(at.run.stack.as_str()).copied(), &history);
     let earlier_keys = history.earlier_keys();
     let mut written_keys = history.written_keys();
     let alias_targets = history.alias_targets();

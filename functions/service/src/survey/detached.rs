@@ -9,10 +9,13 @@ use std::collections::BTreeMap;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::{Guardrails, Node, RunRecord, Status};
 use ebb_model::cause::refusal::Choice;
+use ebb_model::cdkd::history::PastRun;
 use ebb_model::id::nesting;
-use ebb_model::{Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
+use ebb_model::{Millis, Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
+use ebb_store::cdkd::stack_history::Events;
 use ebb_store::cdkd::state_file::StateFile;
 use ebb_store::marks::retained::{ListedMarks, Unwritten};
+use ebb_store::record::reconcile::Files;
 use ebb_store::saving::is_saved_stack;
 use ebb_store::{leftovers, marks};
 
@@ -66,6 +69,18 @@ pub(super) async fn earlier_marks(
         }
     }
     Ok(entries)
+}
+
+/// Reads the events of the deployments that have made a moved stack, which are under its earlier parent. Only they show whether someone
+/// has imported its data. Returns `None` for a stack that has not moved, or whose `own` events have a deployment since.
+pub(crate) async fn events_before_move(at: Neighbourhood<'_>, files: &Files, own: &Events) -> Result<Option<Events>> {
+    let Some(file) = files.all().find(|file| file.key.stack == at.run.stack) else { return Ok(None) };
+    let Some(earlier) = earlier_key(at.run, &file.doc) else { return Ok(None) };
+    if own.runs.iter().any(PastRun::is_deployment) {
+        return Ok(None);
+    }
+    let parent = earlier.sibling(nesting::root_of(&earlier.stack));
+    Ok(Some(Events::until(at.bucket, &parent, file.deployed_at.unwrap_or(Millis::MAX)).await?))
 }
 
 /// Adds to the reason of each retained nested stack the name under which a person finds it after the teardown. `inside` has the

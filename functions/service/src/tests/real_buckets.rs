@@ -16,7 +16,7 @@ const NOW: u64 = WRITTEN_AT + 86_400_000;
 const CANCELLED: &str = "Shop-pr-7-Api";
 
 async fn with(bucket: &RealBucket) -> Fixture {
-    let fixture = Fixture::new();
+    let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
     for (key, body) in bucket.0.iter().filter(|(key, _)| !key.ends_with("/lock.json")) {
         fixture.bucket.memory.raw_version(key, Some(body), WRITTEN_AT);
     }
@@ -111,4 +111,25 @@ async fn a_copy_that_a_rollback_has_retained_is_listed() {
     assert_eq!(record.ended.unwrap().result, RunResult::Deleted);
     assert!(record.resources.values().all(|row| row.physical_id != "carts-2"));
     assert!(list(&fixture, CANCELLED).await.iter().any(|entry| entry.physical_id == "carts-2"));
+}
+
+/// After an import, the events of the parent have no create of the table.
+#[tokio::test(start_paused = true)]
+async fn the_events_of_its_earlier_parent_show_whether_a_moved_stack_has_made_its_table() {
+    const MOVED: &str = "Shop-pr-4-Api-Inner-retained-f54c3abaee1e";
+    for (is_imported, is_parent_deleted) in [(true, false), (true, true), (false, false), (false, true)] {
+        let mut bucket = RealBucket::read("retained-nested");
+        for (_, events) in bucket.0.iter_mut().filter(|(key, _)| is_imported && key.ends_with(".jsonl")) {
+            *events = events.split_inclusive('\n').filter(|line| !line.contains(TABLE)).collect();
+        }
+        let fixture = with(&bucket).await;
+        if is_parent_deleted {
+            torn_down(&fixture, "Shop-pr-4-Api").await;
+        }
+        let mut run = Run { timestamp: NOW, ..run_of(MOVED) };
+        (run.options.delete_data, run.options.delete_retained, run.options.spares_imported) = (true, true, true);
+        let record = tear_down(&fixture, run, &[]).await;
+        let expected = if is_imported { Status::Retained } else { Status::Deleted };
+        assert_eq!(record.resources[&format!("{MOVED}/Orders")].status, expected, "{is_parent_deleted}");
+    }
 }

@@ -122,13 +122,17 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
 
 /// Returns the data with `Retain` that someone may have imported, if the request spares that. A preview goes only with what it has
 /// made. If a replacement has made the data, the run for leftovers proves that by AWS's date, and deletes it.
-pub fn imported(nodes: &[Node], run: &Run, history: &History) -> Reasons {
+pub fn imported(nodes: &[Node], run: &Run, root: Option<&StateDoc>, history: &History) -> Reasons {
     let mut doubtful = Reasons::new();
-    if run.options.spares_imported {
-        for Node { id, row, .. } in released(nodes, run).into_iter().map(|n| &nodes[n]) {
-            if is_store(&row.resource_type) && history.came_without_create(row) {
-                doubtful.insert(id.clone(), "no event shows its create, so someone may have imported it".to_owned());
-            }
+    if !run.options.spares_imported {
+        return doubtful;
+    }
+    // A nested stack moves only if it is retained, and that policy covers all of its resources.
+    let has_moved = root.is_some_and(|state| state.detached_from().is_some());
+    let with_retain = if has_moved { Vec::from_iter(0..nodes.len()) } else { released(nodes, run) };
+    for Node { id, row, fate, .. } in with_retain.into_iter().map(|n| &nodes[n]) {
+        if fate.is_deleted() && is_store(&row.resource_type) && history.came_without_create(row) {
+            doubtful.insert(id.clone(), "no event shows its create, so someone may have imported it".to_owned());
         }
     }
     doubtful

@@ -259,6 +259,18 @@ impl History {
         history
     }
 
+    /// Takes the creates of a [moved](crate::cdkd::state::detached) stack from the `runs` of its earlier parent, which has deployed it.
+    /// What has left its states before the move is still in the history of that parent.
+    pub fn add_creates_before_move(&mut self, states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun]) {
+        let mut places = BTreeSet::new();
+        for state in states.values() {
+            if let Some(from) = state.detached_from() {
+                places.extend(state.rows().map(|row| (from.stack_name.clone(), row.template_id().to_owned())));
+            }
+        }
+        self.creates = Creates::among(from_events::runs_of_this_life(runs, places));
+    }
+
     /// Notes that Ebb has not read all of the history. Call it after the last version is added.
     pub fn note_gap(&mut self) {
         self.has_versions = false;

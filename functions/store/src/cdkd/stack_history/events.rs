@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use ebb_model::cdkd::history::{PastRun, StateNow, end_of_last_life};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{Bucket, BucketError, Millis, StackKey};
+use ebb_model::{Bucket, BucketError, ListedObject, Millis, StackKey};
 use futures::future::join;
 
 use super::Gaps;
@@ -37,6 +37,21 @@ impl Events {
             runs.extend(object.map(|object| PastRun::parse(id, file.written_at, &object.body)));
         }
         Ok(Events { runs, gaps, ..Events::default() })
+    }
+
+    /// Reads the runs that had begun by `time`, in the life that the stack had then. Later teardowns do not hide them.
+    pub async fn until(bucket: &dyn Bucket, key: &StackKey, time: Millis) -> Result<Events, BucketError> {
+        let folder = key.deployments();
+        let mut events = Events::default();
+        let listed = events.gaps.unless_withheld(listed_under(bucket, &folder).await, WITHHELD)?;
+        let mut files = Vec::new();
+        for file in listed.iter().rev() {
+            files.extend(file.key.strip_prefix(&folder).and_then(|name| name.strip_suffix(".jsonl")).map(|id| (id, file)));
+        }
+        let ends_earlier_life = |run: &PastRun| run.written_at < time && run.ends_life(StateNow::MayExist);
+        events.read_back(bucket, &files, ends_earlier_life).await?;
+        events.runs.retain(|run| run.began_at() <= time);
+        Ok(events)
     }
 
     /// Whether Ebb may not read some of the files.
@@ -79,18 +94,29 @@ impl Events {
             let id = file.key.strip_prefix(&folder).and_then(|name| name.strip_suffix(".jsonl"));
             files.extend(id.filter(|id| **id > *last_end).map(|id| (id, file)));
         }
+        events.read_back(bucket, &files, |run| run.ends_life(state)).await?;
+        Ok(events)
+    }
+
+    /// Reads the runs in `files`, which have their IDs and are the latest first. It stops before the first that `is_too_early`.
+    async fn read_back(
+        &mut self,
+        bucket: &dyn Bucket,
+        files: &[(&str, &ListedObject)],
+        is_too_early: impl Fn(&PastRun) -> bool,
+    ) -> Result<(), BucketError> {
         let reads: Vec<_> = files.iter().take(MOST_RUNS).map(|(_, file)| bucket.get(&file.key)).collect();
         for ((id, file), answer) in files.iter().zip(at_once(reads).await) {
-            let Some(object) = events.gaps.unless_withheld(answer, WITHHELD)? else { continue };
+            let Some(object) = self.gaps.unless_withheld(answer, WITHHELD)? else { continue };
             let run = PastRun::parse(id, file.written_at, &object.body);
-            if run.ends_life(state) {
-                return Ok(events);
+            if is_too_early(&run) {
+                return Ok(());
             }
-            events.runs.insert(0, run);
+            self.runs.insert(0, run);
         }
         if files.len() > MOST_RUNS {
-            events.gaps.add(&format!("Ebb has read the events of only the last {MOST_RUNS} runs"));
+            self.gaps.add(&format!("Ebb has read the events of only the last {MOST_RUNS} runs"));
         }
-        Ok(events)
+        Ok(())
     }
 }
