@@ -4,6 +4,7 @@ use ebb_api::schedule::{Definition, Starts, refuse_confirmations};
 use ebb_engine::guardrails::Guardrails;
 use ebb_engine::sweep::select::ByItself;
 use ebb_engine::sweep::{Location, Select, Sweep, SweepRequest};
+use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::id::nesting;
 use ebb_model::{Millis, Request, Result, RunResult, text};
 
@@ -118,7 +119,7 @@ impl Start {
     /// The nested stack that it may tear down without its parent.
     pub(super) fn nested_stack(&self) -> Option<&str> {
         let request = self.request.as_ref()?;
-        let may_have_moved = request.stack.contains("-retained-");
+        let may_have_moved = has_detached_name(&request.stack);
         ((self.is_of_nested_stack() || may_have_moved) && request.options.allow_nested_child).then_some(&request.stack)
     }
 

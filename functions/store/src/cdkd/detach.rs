@@ -244,3 +244,36 @@ fn changed(key: &str, error: ChangeError) -> RunError {
         ChangeError::Failed(error) => error.into(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ebb_testing::{MemoryBucket, RealBucket, VirtualClock};
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    const MOVED: &str = "Shop-pr-4-Api-Inner-retained-f54c3abaee1e";
+    const DEPLOYED_AT: u64 = 1_799_474_445_000;
+    const METADATA: &str = include_str!("../../../../tests/released/next/moved-metadata.json");
+
+    /// With a later date, Ebb would take a resource that someone has created again since the deployment for the recorded one.
+    #[tokio::test]
+    async fn a_moved_state_keeps_the_date_of_its_deployment() {
+        let clock = Arc::new(VirtualClock::starting_at(DEPLOYED_AT + 86_400_000));
+        let bucket = MemoryBucket::versioned("state-bucket", clock.clone());
+        let source = StackKey::new("cdkd", "Shop-pr-4-Api~Inner", "us-east-1");
+        let mut state = RealBucket::read("retained-nested").state(MOVED);
+        state.as_object_mut().unwrap().remove("detachedFrom");
+        state["stackName"] = json!(source.stack);
+        bucket.raw_version(&source.state(), Some(&state.to_string()), DEPLOYED_AT);
+        bucket.written_at(DEPLOYED_AT);
+
+        Mover { bucket: &bucket, clock: &*clock }.detach(&source).await.unwrap();
+        let moved = bucket.get(&source.sibling(MOVED).state()).await.unwrap().unwrap();
+        assert_eq!(json!(moved.metadata), serde_json::from_str::<Value>(METADATA).unwrap());
+        let written_later = Object { last_modified: Some(clock.now()), ..moved };
+        assert_eq!(state_file::deployed_at(&written_later), Some(DEPLOYED_AT));
+    }
+}

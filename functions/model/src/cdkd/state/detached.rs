@@ -22,6 +22,7 @@ use crate::{StackKey, text};
 const FROM: &str = "detachedFrom";
 const TO: &str = "detachingTo";
 const PARENT: [&str; 3] = ["parentStack", "parentLogicalId", "parentRegion"];
+const BEFORE_HASH: &str = "-retained-";
 const HASH_DIGITS: usize = 12;
 
 /// Where the copy of a state comes from, and how far its move is.
@@ -39,15 +40,23 @@ pub struct DetachedFrom {
 
 /// Returns how the new name of the nested stack `nested` begins, or `None` for a stack that is not nested.
 pub fn start_of_detached(nested: &str) -> Option<String> {
-    nesting::is_nested(nested).then(|| format!("{}-retained-", Vec::from_iter(nesting::levels(nested)).join("-")))
+    nesting::is_nested(nested).then(|| Vec::from_iter(nesting::levels(nested)).join("-") + BEFORE_HASH)
 }
 
 /// Says whether `stack` has a name to which the nested stack `nested` can have moved, or is nested in such a stack. It needs no
 /// state, so it also finds one that Ebb cannot read.
 pub fn may_be_detached(stack: &str, nested: &str) -> bool {
     let Some(start) = start_of_detached(nested) else { return false };
-    let hash = nesting::root_of(stack).strip_prefix(&start);
-    hash.is_some_and(|hash| hash.len() == HASH_DIGITS && hash.bytes().all(|digit| digit.is_ascii_hexdigit()))
+    nesting::root_of(stack).strip_prefix(&start).is_some_and(is_hash)
+}
+
+/// Says whether `stack` has a name to which any nested stack can have moved.
+pub fn has_detached_name(stack: &str) -> bool {
+    stack.rsplit_once(BEFORE_HASH).is_some_and(|(_, hash)| is_hash(hash))
+}
+
+fn is_hash(text: &str) -> bool {
+    text.len() == HASH_DIGITS && text.bytes().all(|digit| digit.is_ascii_hexdigit())
 }
 
 impl StateDoc {
@@ -101,5 +110,18 @@ impl StateDoc {
     /// Returns this copy with a later stage of its move.
     pub fn with_detached_from(&self, from: &DetachedFrom) -> Vec<u8> {
         self.rewritten(&[(FROM, json!(from))], &[])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_name_that_ends_with_the_hash_is_that_of_a_moved_stack() {
+        let names = ["Shop-Db-retained-f54c3abaee1e", "Shop-retained-data", "Shop-Db-retained-f54c3abaee1e-v2"];
+        assert_eq!(names.map(has_detached_name), [true, false, false]);
+        assert_eq!(names.map(|name| may_be_detached(name, "Shop~Db")), [true, false, false]);
+        assert!(!may_be_detached(names[0], "Shop~Web"));
     }
 }
