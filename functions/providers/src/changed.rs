@@ -148,6 +148,20 @@ async fn an_equal_policy_stays_in_a_role_that_someone_has_created_again() {
 }
 
 #[tokio::test]
+async fn a_user_or_a_group_that_someone_has_created_again_keeps_its_membership() {
+    for (noun, name) in [("User", "ci"), ("Group", "deployers")] {
+        let mut bench =
+            Bench::new("AWS::IAM::UserToGroupAddition", "Members", json!({ "GroupName": "deployers", "Users": ["ci"] }));
+        bench.inventory.add_with_attributes(&format!("AWS::IAM::{noun}"), name, &json!({ format!("{noun}Id"): "ID1" }));
+        let action = format!("Get{noun}");
+        let has_id = |id: &str| Script::new().query(&[&action], &action, &format!("<{noun}><{noun}Id>{id}</{noun}Id></{noun}>"));
+        assert!(matches!(bench.next(has_id("ID2")).await, Ok(Progress::Skipped { reason: Code::Changed, .. })), "{noun}");
+        let removes = has_id("ID1").query(&["RemoveUserFromGroup"], "RemoveUserFromGroup", "");
+        assert_eq!(bench.next(removes).await, Ok(Progress::DELETED), "{noun}");
+    }
+}
+
+#[tokio::test]
 async fn a_queue_that_was_created_after_the_deployment_is_not_deleted() {
     let created = |seconds: &str| json!({ "Attributes": { "CreatedTimestamp": seconds } });
     let mut bench = Bench::new("AWS::SQS::Queue", QUEUE, json!({}));

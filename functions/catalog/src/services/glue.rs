@@ -1,9 +1,11 @@
 const GONE: &[Match] = &["EntityNotFoundException"];
 const CHANGED: Retry = ("ConcurrentModificationException", 2, MINUTE);
+/// AWS tests a new connection for minutes, and refuses its delete until then.
+const BEING_TESTED: Retry = ("InvalidInputException~is in progress and cannot be deleted", 10, 15 * MINUTE);
 const TIMED_OUT: Retry = ("OperationTimeoutException", 5, 2 * MINUTE);
 
 pub(super) const TYPES: &[Type] = &[
-    Type::new("AWS::Glue::Connection").provider(&["glue:DeleteConnection"]).gone(GONE).retry(&[TIMED_OUT]),
+    Type::new("AWS::Glue::Connection").provider(&["glue:DeleteConnection"]).gone(GONE).retry(&[BEING_TESTED, TIMED_OUT]),
     Type::new("AWS::Glue::Crawler")
         .provider(&["glue:DeleteCrawler", "glue:GetCrawler", "glue:StopCrawler"])
         .duration(1, MINUTE)

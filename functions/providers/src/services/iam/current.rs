@@ -61,19 +61,26 @@ pub(crate) async fn policy_of_own(r: &Resource, cx: &Cx<'_>) -> Result<Current> 
     let inline = Inline::find(r, cx).await?;
     let documents = inline.documents(cx).await?;
     if !documents.is_empty() {
-        for row in cx.inventory.rows().await?.iter().filter(|row| inline.is_in(row) && unique_id(row).is_some()) {
-            if is_created_again(row, r, cx).await? {
-                let message = "someone has created its role, group or user again, so Ebb leaves the policy there";
-                return Err(ProviderError::refuse(Code::Changed, message));
-            }
-        }
+        check_principals(r, |row| inline.is_in(row), cx).await?;
     }
     Ok(as_setting(documents))
 }
 
+/// Refuses `r` if someone has created one of the stack's roles, groups and users again for which `is_named` holds. What the new one has
+/// was not given to it by `r`.
+pub(super) async fn check_principals(r: &Resource, is_named: impl Fn(&Row) -> bool, cx: &Cx<'_>) -> Result<()> {
+    for row in cx.inventory.rows().await?.iter() {
+        if is_named(row) && unique_id(row).is_some() && is_created_again(row, r, cx).await? {
+            let message = "someone has created its role, group or user again, so Ebb does not change that one";
+            return Err(ProviderError::refuse(Code::Changed, message));
+        }
+    }
+    Ok(())
+}
+
 /// Says whether the role, the group or the user with the name of `row` has another unique ID than the recorded one.
-async fn is_created_again(row: &Row, policy: &Resource, cx: &Cx<'_>) -> Result<bool> {
-    let key = StackKey::new("", &policy.stack, &policy.region);
+async fn is_created_again(row: &Row, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let key = StackKey::new("", &r.stack, &r.region);
     let Ok(principal) = row.to_resource(&key, true) else { return Ok(false) };
     let answer = match principal.resource_type.as_str() {
         "AWS::IAM::Group" => group(&principal, cx).await,

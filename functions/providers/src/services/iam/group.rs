@@ -66,6 +66,15 @@ fn adds(row: &Row, user: &str, group: &str) -> bool {
 pub(crate) async fn user_to_group_addition(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let group = name(required(r, "GroupName")?);
     let users = principals(r, "Users")?.ok_or_else(|| ProviderError::missing("Users"))?;
+    let is_named = |row: &Row| {
+        let is = |wanted: &str| row.address().is_ok_and(|id| name(id).eq_ignore_ascii_case(wanted));
+        match row.resource_type.as_str() {
+            "AWS::IAM::Group" => is(group),
+            "AWS::IAM::User" => users.iter().any(|user| is(user)),
+            _ => false,
+        }
+    };
+    super::current::check_principals(r, is_named, cx).await?;
     let mut already = true;
     for user in users {
         already &= !cx.remove(cx.aws.iam().remove_user_from_group().group_name(group).user_name(user).send()).await?;
