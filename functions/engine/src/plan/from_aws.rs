@@ -1,6 +1,6 @@
 //! What only a worker can add to a plan, after a clear check. Only a run that makes a plan, or is bound to one, asks.
 
-use ebb_catalog::is_custom_resource;
+use ebb_catalog::Method;
 use ebb_model::{Code, Context, DeleteError, ErrorKind, Preflight, Progress, Provider, Resource, is_masked, json};
 use serde_json::{Map, Value};
 
@@ -28,9 +28,11 @@ pub async fn complete(result: TaskResult, provider: &dyn Provider, resource: &Re
     add_protection(result, provider, resource, ctx).await
 }
 
-/// Whether a masked value may prevent Ebb from deleting it. The planner knows that of a custom resource.
+/// Whether a masked value may prevent Ebb from deleting it, so that a worker has to try. The planner knows that of a custom resource.
+/// No worker deletes a nested stack, whose parameters are often masked.
 pub(super) fn has_mask(resource_type: &str, properties: &Map<String, Value>) -> bool {
-    !is_custom_resource(resource_type) && properties.values().flat_map(json::texts).any(is_masked)
+    let is_addressed_by_worker = matches!(ebb_catalog::find(resource_type).method, Method::Provider | Method::CloudControl);
+    is_addressed_by_worker && properties.values().flat_map(json::texts).any(is_masked)
 }
 
 /// Says whether a masked value prevents the delete, by trying it. Returns `false` without a try if the fence is open.
@@ -76,4 +78,19 @@ async fn is_protected(provider: &dyn Provider, resource: &Resource, ctx: &Contex
         return Ok(false);
     }
     Ok(matches!(provider.preflight(resource, &ctx).await?, Preflight::Refuses { reason: Code::Protected, .. }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// cdkd masks a `NoEcho` parameter of a nested stack, and records a secret as its reference.
+    #[test]
+    fn only_a_resource_that_a_worker_addresses_is_checked_for_its_mask() {
+        for value in ["***", "{{resolve:secretsmanager:db}}"] {
+            let properties = Map::from_iter([("Parameters".to_owned(), serde_json::json!({ "Password": value }))]);
+            let types = ["AWS::CloudFormation::Stack", "Custom::Seed", "AWS::SQS::Queue", "AWS::Athena::WorkGroup"];
+            assert_eq!(types.map(|name| has_mask(name, &properties)), [false, false, true, true], "{value}");
+        }
+    }
 }
