@@ -47,8 +47,12 @@ fn without_hash(id: &str) -> &str {
 }
 
 /// A construct path without what all paths of the stack have in common: `Api/Jobs` for `Shop/Api/Jobs/Resource`.
+/// CDK names the stack `Data` of the stage `Shop` `Shop-Data`, and its paths begin with `Shop/Data`.
 pub fn short_path<'a>(stack: &str, path: &'a str) -> &'a str {
-    let path = path.strip_prefix(stack).and_then(|rest| rest.strip_prefix('/')).unwrap_or(path);
+    let path = match path.split_at_checked(stack.len()) {
+        Some((start, rest)) if start.replace('/', "-") == stack => rest.strip_prefix('/').unwrap_or(path),
+        _ => path,
+    };
     path.strip_suffix("/Resource").unwrap_or(path)
 }
 
@@ -230,6 +234,16 @@ impl ShortNames {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_path_in_a_stage_is_as_short_as_one_outside_and_its_long_form_still_names_it() {
+        let path = "Preview-42/Data/Uploads/Resource";
+        assert_eq!(short_path("Preview-42-Data", path), "Uploads");
+        assert_eq!(short_path("Preview-42-Dat", path), "Preview-42/Data/Uploads");
+        assert!(
+            Named::new("Preview-42-Data/Uploads4F6EB0FD", Some(path)).answers_to("Preview-42-Data", "Preview-42/Data/Uploads")
+        );
+    }
 
     #[test]
     fn a_short_type_names_neither_aws_nor_ebb() {
