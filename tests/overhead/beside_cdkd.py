@@ -26,8 +26,6 @@ import stacks  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
 
 DELAY_MS = 100
-# The newest form of a state that cdkd 0.284.40 reads.
-STATE_VERSION = 8
 STACKS = {10: stacks.services, 80: stacks.services, 200: stacks.independent}
 
 
@@ -55,7 +53,7 @@ class Race:
     def run(self, tool: str, resources: int, label: str) -> Timed:
         """Lets a tool delete a new stack while every call is delayed."""
         stack = STACKS[resources](self.emulator, f"{tool.title()}{resources}{label}", resources)
-        stack.write(version=STATE_VERSION)
+        stack.write()
         before = len(self.emulator.fired())
         # The first rule that matches counts. The engine's own steps have no latency on the emulator, but its invocations have.
         _, delay = self.emulator.add_faults({"service": "stepfunctions", "forever": True}, {"delay_ms": DELAY_MS, "forever": True})

@@ -22,7 +22,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent)]
 
 import stacks  # noqa: E402
-from beside_cdkd import DELAY_MS, STATE_VERSION, cdkd_destroy  # noqa: E402
+from beside_cdkd import DELAY_MS, cdkd_destroy  # noqa: E402
 
 from emulator import Emulator, seed, until  # noqa: E402
 from emulator.command import Command  # noqa: E402
@@ -38,7 +38,7 @@ def seconds_of(tool: Tool, emulator: Emulator, names: list[str]) -> float:
     """Lets the tool delete new stacks while every call is delayed."""
     made = [stacks.services(emulator, name, RESOURCES) for name in names]
     for stack in made:
-        stack.write(version=STATE_VERSION)
+        stack.write()
     emulator.add_faults({"delay_ms": DELAY_MS, "forever": True})
     began = time.monotonic()
     printed = tool(names)

@@ -22,7 +22,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent)]
 
-from beside_cdkd import DELAY_MS, STATE_VERSION, cdkd_destroy  # noqa: E402
+from beside_cdkd import DELAY_MS, cdkd_destroy  # noqa: E402
 
 from emulator import Emulator, seed, until  # noqa: E402
 from emulator.seed import previews  # noqa: E402
@@ -75,7 +75,7 @@ def prepare(emulator: Emulator, stacks: int, domains: int) -> Account:
     for stack in repointed:
         previews.point_record(stack, zone, "elsewhere.example.com")
     for stack in made:
-        stack.write(version=STATE_VERSION)
+        stack.write()
     refused = {stack.name: [*stack.rows, STATE] for stack in mapped + protected}
     return Account(emulator, made, refused | {stack.name: ["Record", STATE] for stack in repointed})
 

@@ -25,7 +25,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e")]
 
 import critical_path  # noqa: E402
 import trips  # noqa: E402
-from beside_cdkd import DELAY_MS, STATE_VERSION, cdkd_destroy  # noqa: E402
+from beside_cdkd import DELAY_MS, cdkd_destroy  # noqa: E402
 from memory import processes  # noqa: E402
 from night import Account, Ended, measure  # noqa: E402
 
@@ -63,7 +63,7 @@ def repository(programs: Path, whole: int, small: int = 0) -> Iterator[Repositor
                 stacks.append(stack := previews.preview(emulator, f"Shop-pr-{number}", zone))
             else:
                 seed.parameter(stack := seed.StackBuilder(emulator, f"Shop-pr-{number}"), "Setting")
-            stack.write(version=STATE_VERSION)
+            stack.write()
         emulator.deploy(HERE.parents[1] / "infra/template.yaml", {"MaxStacks": str(max(whole, 50))}, programs)
         ebb = Command(programs / "ebb", emulator.endpoint, Path(home)).having(**github.variables())
         yield Repository(Account(emulator, stacks, {}), github, ebb)

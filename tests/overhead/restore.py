@@ -37,7 +37,7 @@ def swept(app: App, name: str, tables: int) -> seed.StackBuilder:
     stack = seed.StackBuilder(app.emulator, name)
     for number in range(tables):
         seed.table(stack, f"Table{number}", deletionPolicy="Retain")
-    stack.write(version=STATE_VERSION)
+    stack.write()
     app.tear_down(name)
     return stack
 
@@ -57,7 +57,7 @@ def do_as_cdkd(app: App, stacks: list[seed.StackBuilder], arguments: list[str]) 
         if stack.name not in arguments or "--dry-run" in arguments:
             continue
         if arguments[0] == "import":
-            stack.write(version=STATE_VERSION)
+            stack.write()
         elif arguments[0] == "deploy":
             push_unchanged(app, stack)
 

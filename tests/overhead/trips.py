@@ -27,7 +27,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e")]
 
 import critical_path  # noqa: E402
 import stacks  # noqa: E402
-from beside_cdkd import STATE_VERSION, cdkd_destroy  # noqa: E402
+from beside_cdkd import cdkd_destroy  # noqa: E402
 from critical_path import Figures  # noqa: E402
 
 from emulator import Emulator, seed  # noqa: E402
@@ -96,7 +96,7 @@ class Installation:
             seed.table(stack, "Orders")  # only for data does Ebb read the leftovers of other stacks
             stack.write()
         else:
-            stack.write(version=STATE_VERSION)
+            stack.write()
         run(self.ebb, "plan", name)  # writes the indexes
         return stack
 
@@ -141,7 +141,7 @@ def cdkd(at: Installation) -> Rows:
     stack = at.stack("Shop")
     # cdkd sends its calls of SQS to the queue's URL, which names the engine behind the proxy.
     rows = json.loads(re.sub(r"http://(localhost|127\.0\.0\.1):\d+", at.emulator.endpoint, json.dumps(stack.rows)))
-    stack.write(version=STATE_VERSION, resources=rows)
+    stack.write(resources=rows)
     yield "cdkd destroy", record(at.emulator, lambda: cdkd_destroy(shlex.split(os.environ["CDKD"]), at.emulator, [stack.name]))
     require_survivors(stack, 0)
 

@@ -15,12 +15,13 @@ from emulator.backdating import backdated
 from .contents import Contents
 from .resources import CREATES
 
+_CDKD = "0.390.2"
 _RECORDED = "Preview-42"
 _RUN_START = re.compile(r"\d{8}T\d{9}Z")
 _DATE = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]{12}Z")
 _MILLISECONDS = re.compile(r'(?<=": )\d{13}\b')
-# cdkd cuts the name of a role or a function to 64 characters, of which the last nine are a hash.
-_CUT_NAME = re.compile(rf"(?=[\w-]{{64}}){_RECORDED}([\w-]+)(-[0-9a-f]{{8}})")
+# cdkd cuts the name of a role or a function to 64 characters, of which the last 13 are a hash.
+_CUT_NAME = re.compile(rf"(?=[\w-]{{64}}){_RECORDED}([\w-]+)(-[0-9a-f]{{12}})")
 
 
 def days_ago(days: float) -> int:
@@ -91,7 +92,7 @@ class Replay:
         self._new_ids |= {row["attributes"][attribute]: value for attribute, value in chosen.items()}
 
     def _renamed(self, text: str) -> str:
-        room = 64 - 9 - len(self.name)
+        room = 64 - 13 - len(self.name)
         text = _CUT_NAME.sub(lambda found: _RECORDED + found[1][:room] + found[2], text)
         for old, new in {_RECORDED.lower(): self.name.lower(), _RECORDED: self.name, ACCOUNT: self.account, **self._new_ids}.items():
             text = text.replace(old, new)
@@ -114,7 +115,7 @@ class Replay:
 
 
 def _read(recording: str) -> list[dict[str, Any]]:
-    return [json.loads(line) for line in (ROOT / f"tests/reference/{recording}.jsonl").read_text(encoding="utf-8").splitlines()]
+    return [json.loads(line) for line in (ROOT / f"tests/reference/{_CDKD}/{recording}.jsonl").read_text(encoding="utf-8").splitlines()]
 
 
 def _start(stream: str) -> int:

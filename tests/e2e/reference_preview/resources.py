@@ -65,9 +65,11 @@ def _key(kms: Any, _: str, given: Properties) -> Chosen:
     return {"KeyId": kms.create_key(Description=given["Description"], Policy=json.dumps(given["KeyPolicy"]), Tags=tags)["KeyMetadata"]["KeyId"]}
 
 
-def _log_group(logs: Any, name: str, given: Properties) -> None:
+def _log_group(logs: Any, name: str, given: Properties) -> Chosen:
     logs.create_log_group(logGroupName=name, tags=_tags(given))
     logs.put_retention_policy(logGroupName=name, retentionInDays=given["RetentionInDays"])
+    group = logs.describe_log_groups(logGroupNamePrefix=name)["logGroups"][0]
+    return {"LogGroupIdentity": f"{group['arn'].removesuffix(':*')}@{group['creationTime']}"}
 
 
 def _parameter(ssm: Any, _: str, given: Properties) -> None:

@@ -9,7 +9,7 @@ use crate::{ACCOUNT, MemoryBucket};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../histories");
 /// The folder with the recordings of today's cdkd. Those beside it are of 0.284.40.
-const TODAY: &str = "0.390.2";
+pub(crate) const TODAY: &str = "0.390.2";
 
 #[derive(Clone)]
 pub struct RecordedVersion {

@@ -7,7 +7,7 @@ use ebb_model::text::iso;
 use ebb_model::{Millis, StackKey};
 pub use runs::Deployment;
 
-use crate::recorded_history::versions_in;
+use crate::recorded_history::{TODAY, versions_in};
 use crate::{MemoryBucket, RecordedVersion};
 
 pub const DATA: &str = "Preview-42-Data";
@@ -38,7 +38,7 @@ fn run_of(version: &RecordedVersion) -> Option<&str> {
 }
 
 fn recorded(name: &str, at: Millis) -> Vec<RecordedVersion> {
-    let mut versions = versions_in(&format!("../reference/{name}.jsonl")).unwrap();
+    let mut versions = versions_in(&format!("../reference/{TODAY}/{name}.jsonl")).unwrap();
     let shift = Shift { from: versions.iter().find_map(run_of).and_then(start_of_run).unwrap(), to: at, delay: 0 };
     for version in &mut versions {
         shift.apply(version);

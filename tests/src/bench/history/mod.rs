@@ -139,7 +139,7 @@ mod tests {
             ("the first plan, which writes the indexes", 70, 100),
             ("tidy, none due", 70, 130),
             ("leftovers, none due", 164, 301),
-            ("leftovers STACK", 37, 37),
+            ("leftovers STACK", 29, 29),
             ("tidy, all due", 182, 302),
             ("leftovers, all due", 137, 228),
             ("leftovers, all due, with a limit", 137, 298),

@@ -12,8 +12,8 @@ use serde_json::json;
 use super::super::lock::{RequestCounter, failure};
 use super::super::scale::App;
 
-const FIRST_PUSH: &str = include_str!("../../../reference/first.jsonl");
-const PLATFORM: &str = include_str!("../../../reference/platform.jsonl");
+const FIRST_PUSH: &str = include_str!("../../../reference/0.390.2/first.jsonl");
+const PLATFORM: &str = include_str!("../../../reference/0.390.2/platform.jsonl");
 /// In the order of their teardowns.
 pub(super) const STACKS: [&str; 3] = ["Web", "Api", "Data"];
 pub(super) const DAY: Millis = 86_400_000;

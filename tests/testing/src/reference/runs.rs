@@ -4,7 +4,7 @@ use ebb_model::Millis;
 use ebb_model::id::execution::start_of_run;
 
 use super::{API, DATA, Shift, run_of};
-use crate::recorded_history::versions_in;
+use crate::recorded_history::{TODAY, versions_in};
 use crate::{RecordedVersion, journal_without_resources};
 
 /// What a run of `cdkd deploy` does to its stack.
@@ -48,7 +48,7 @@ impl Deployment {
 
 /// The files of the stack `recorded` in a push, as if they were those of `stack`.
 fn recorded_run(push: &str, recorded: &str, stack: &str, started_at: Millis, delay: Millis) -> Vec<RecordedVersion> {
-    let mut versions = versions_in(&format!("../reference/{push}.jsonl")).unwrap();
+    let mut versions = versions_in(&format!("../reference/{TODAY}/{push}.jsonl")).unwrap();
     versions.retain(|version| version.key.contains(recorded));
     let from = versions.iter().find_map(run_of).and_then(start_of_run).unwrap();
     let shift = Shift { from, to: started_at, delay };

@@ -1,7 +1,5 @@
 //! What a failed deployment has created, and its rollback has retained.
 
-use std::collections::BTreeSet;
-
 use super::*;
 
 /// The group is made just before the first state is written.
@@ -78,7 +76,12 @@ async fn the_orphans_of_a_state_end_like_those_of_a_history() {
             let mut preview = tidied(history, Some(0)).await;
             let mut left = preview.list().await;
             left.retain(|entry| entry.kind != ebb_engine::leftovers::Kind::PendingDeletion);
-            ends.push(BTreeSet::from_iter(left.iter().map(|it| format!("{} {:?}", it.resource_type, it.kind))));
+            // The recordings have other IDs, and today's cdkd gives each try a table of its own.
+            let mut end =
+                Vec::from_iter(left.iter().map(|it| format!("{} {:?} {}", it.resource_type, it.kind, it.stuck().is_some())));
+            end.sort();
+            end.dedup();
+            ends.push(end);
             preview.delete_leftovers(all_options(), &Vec::from_iter(&left)).await;
             assert!(preview.aws.is_empty(), "{name}: {:?}", preview.aws);
             assert_eq!(preview.stored_in("ebb/needed-keys/") + &preview.stored_in("ebb/rows/"), "", "{name}");
