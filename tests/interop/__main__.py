@@ -37,11 +37,12 @@ from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
 from interop.ordinary.team import Team  # noqa: E402
 from interop.reference.by_age import BY_AGE, play_by_age  # noqa: E402
 from interop.reference.recording import REFERENCE, record  # noqa: E402
+from interop.retained_nested.night import RETAINED_NESTED, delete_moved_stacks  # noqa: E402
 from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, CONSTRUCT, REFERENCE, MONTH, BY_AGE]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, RETAINED_NESTED, CONSTRUCT, REFERENCE, MONTH, BY_AGE]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -82,6 +83,8 @@ def main(chosen: list[str], folder: Path) -> int:
                         done = follow_guide(Team(ebb, command, account, cdkd))
                     elif name == COMING_BACK:
                         done = come_back(Team(ebb, command, account, cdkd))
+                    elif name == RETAINED_NESTED:
+                        done = delete_moved_stacks(Team(ebb, command, account, cdkd))
                     elif name == CONSTRUCT:
                         done = install_both_ways(cdkd, folder)
                     elif name == REFERENCE:
