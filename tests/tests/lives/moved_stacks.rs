@@ -164,7 +164,9 @@ fn the_keep_of_its_parent_counts_until_it_ends() {
     story.keep_for_a_day(PARENT);
     let output = night(&mut story, all());
     story.check(output["exitCode"] == 0, "the night calls no one");
-    story.tear_down(MOVED, json!({"allowNestedChild": true}));
+    let refused = story.tear_down(MOVED, json!({"allowNestedChild": true}));
+    story.check(!refused.to_string().contains(&format!("ebb release {MOVED}")), "no one advises a release that does nothing");
+    story.check(story.in_list(MOVED).unwrap().has_misnamed_keep(), "the list offers none either");
     story.stays(&[&orders()]);
     story.pass_days(2);
     night(&mut story, all());
@@ -221,5 +223,25 @@ fn a_move_that_lacks_only_its_last_step_ends_with_the_parent() {
         story.remove_state(NESTED);
         story.tear_down(PARENT, options);
         story.check(story.state(MOVED)["detachedFrom"]["complete"] == true && !story.has_state(PARENT), "all is done");
+    }
+}
+
+#[test]
+fn the_leftover_of_its_parent_leads_to_its_new_name() {
+    let mut story = Story::default();
+    deploy(&mut story, "Retain");
+    move_it(&mut story, Mover::Ebb);
+    let why = story.listed(PARENT)[0].never().unwrap().why;
+    assert!(why.contains(MOVED) && why.contains("allowNestedChild"), "{why}");
+}
+
+#[test]
+fn no_restore_is_offered_under_its_name_because_no_app_has_that_stack() {
+    for (stack, can_come_back) in [(MOVED, false), (PARENT, true)] {
+        let mut story = Story::default();
+        story.deploy(stack, &[&table("Orders").retained()]);
+        story.tear_down(stack, data());
+        let ways = story.leftovers(stack, Vec::new()).ways_back;
+        assert_eq!(ways.iter().flat_map(|ways| &ways.with_data).any(|way| !way.import.is_empty()), can_come_back, "{stack}");
     }
 }

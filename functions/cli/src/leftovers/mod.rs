@@ -20,7 +20,7 @@ use ebb_model::request::OnlyLeftovers;
 use ebb_model::request::json::set;
 use ebb_model::text::count;
 use ebb_model::text::nearest::nearest;
-use ebb_model::{Millis, StackRef, text};
+use ebb_model::{Millis, StackRef, is_stack_name, text};
 use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
@@ -318,7 +318,11 @@ fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, purpose: TablePu
         let more = if entries(answers).next().is_some() { "more leftover" } else { "leftover" };
         screen.text("", format!("Not shown because of --older-than or --kind: {}.", count(hidden, more)));
     } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json && dismissed(answers) == 0 {
-        let for_pattern = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
+        let for_pattern = match pattern {
+            Some(name) if is_stack_name(name) => format!(" for {name}"),
+            Some(pattern) => format!(" for {}", text::escaped(pattern)),
+            None => String::new(),
+        };
         let what = match pattern {
             _ if answers.found.iter().any(|found| !found.answer.ways_back.is_empty()) => "What a stack records is no leftover",
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",

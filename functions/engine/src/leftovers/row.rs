@@ -228,6 +228,10 @@ impl Entry {
                 never(Code::MissingAddress, "it could not save or read its row. Delete it by hand, or dismiss it")
             }
             _ if is_custom => never(Code::MissingAddress, no_handler),
+            _ if self.nested_stack().is_some() => {
+                let why = format!("it is a stack, so tear it down by its own name, with allowNestedChild. It was {}", self.why);
+                Some(WhyEntryStays::new(Code::MissingAddress, why))
+            }
             _ => match self.address() {
                 Some((resource_type, _)) => {
                     spared_by_type(resource_type).map(|spared| WhyEntryStays::new(Code::Retained, spared.message()))

@@ -9,6 +9,7 @@ use ebb_catalog::is_custom_resource;
 use ebb_catalog::parts::is_item_of_pool;
 use ebb_model::ResourceId;
 use ebb_model::cdkd::history::BUCKET;
+use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::request::label::{ShortNames, is_argument};
 
 use super::since::Since;
@@ -248,10 +249,12 @@ impl<'a> LastLife<'a> {
 
     /// Names data that no import brings back, with the reason in parentheses unless it is a snapshot or backups.
     fn why_not_restored(&self, entry: &Entry) -> String {
-        let why = match entry.origin().0 {
-            _ if entry.is_copy() => "",
-            stack if stack != self.stack || entry.nested_stack().is_some() => " (nested)",
-            _ => " (renamed, replaced or removed)",
+        let why = if entry.is_copy() {
+            ""
+        } else if was_nested(entry, self.stack) || entry.nested_stack().is_some() {
+            " (nested)"
+        } else {
+            " (renamed, replaced or removed)"
         };
         self.name_of(entry) + why
     }
@@ -282,7 +285,12 @@ fn name_to_undo(entry: &Entry) -> String {
 
 /// Whether the last template of the outermost stack had it. Only the ID of a replaced or half-created resource has an `@`.
 fn is_of_template(entry: &Entry, stack: &str) -> bool {
-    entry.kind == Kind::Retained && !entry.facts.was_candidate && entry.origin().0 == stack && !entry.id.contains('@')
+    entry.kind == Kind::Retained && !entry.facts.was_candidate && !was_nested(entry, stack) && !entry.id.contains('@')
+}
+
+/// Whether a nested stack had it. One that has moved has a list of its own, but no CDK app has a stack of that name.
+fn was_nested(entry: &Entry, stack: &str) -> bool {
+    entry.origin().0 != stack || has_detached_name(stack)
 }
 
 /// Says whether the entry is a sign of a life: the template had it, and it is no log group, custom resource or setting of the

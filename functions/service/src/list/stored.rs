@@ -80,7 +80,8 @@ impl StoredStacks {
             let Some((kept, key)) = keeps.max_by_key(|(kept, _)| kept.as_ref().map_or(Millis::MAX, |kept| kept.until)) else {
                 continue;
             };
-            let misnamed = stored.keeps_of(&key, now).map(|(name, _)| name).find(|name| **name != key.kept());
+            let own = site.key(&stack).kept();
+            let misnamed = stored.keeps_of(&key, now).map(|(name, _)| name).find(|name| **name != own);
             stored.misnamed_keeps.extend(misnamed.map(|name| (stack.clone(), text::display(name))));
             stored.keeps.insert(stack, kept);
         }

@@ -31,7 +31,17 @@ pub(super) fn earlier_key(run: &Run, state: &StateDoc) -> Option<StackKey> {
 pub(super) async fn check(at: Neighbourhood<'_>, guardrails: &Guardrails, earlier: &StackKey) -> Result<()> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let as_nested = Run { stack: earlier.stack.clone(), ..run.clone() };
-    leftovers::check_stack(bucket, clock, &as_nested, guardrails).await?;
+    if let Err(mut refusal) = leftovers::check_stack(bucket, clock, &as_nested, guardrails).await {
+        // The refusal names the kept parent. A release of the run's own stack would do nothing.
+        if refusal.is(Refusal::Kept) && !refusal.is_keep_misnamed {
+            let object = earlier.sibling(nesting::root_of(&earlier.stack)).kept();
+            for words in refusal.gist.iter_mut().chain([&mut refusal.message]) {
+                words.push_str(&text::display(&format!(". The keep is the object {object} in the state bucket")));
+            }
+            refusal.is_keep_misnamed = true;
+        }
+        return Err(refusal);
+    }
     guardrails.check_options(&earlier.stack, &run.options)?;
     if run.options.allow_nested_child {
         return Ok(());

@@ -104,7 +104,7 @@ impl Story {
         self.in_list(stack).map(|row| commands_in_list(&row, &place_of(stack), &terminal())).unwrap_or_default()
     }
 
-    pub(super) fn leftovers(&self, stack: &str, names: Vec<String>) -> Leftovers {
+    pub fn leftovers(&self, stack: &str, names: Vec<String>) -> Leftovers {
         let (place, filter) = (place_of(stack), LeftoverFilter { names, ..LeftoverFilter::default() });
         let question = Question::Leftovers {
             place,
