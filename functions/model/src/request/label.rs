@@ -50,6 +50,8 @@ fn without_hash(id: &str) -> &str {
 /// CDK names the stack `Data` of the stage `Shop` `Shop-Data`, and its paths begin with `Shop/Data`.
 pub fn short_path<'a>(stack: &str, path: &'a str) -> &'a str {
     let path = match path.split_at_checked(stack.len()) {
+        // The stack `Shop` can have the name `Shop-Api`, too, and a construct `Api`.
+        Some((start, "/Resource" | "/Default")) if start != stack => path,
         Some((start, rest)) if start.replace('/', "-") == stack => rest.strip_prefix('/').unwrap_or(path),
         _ => path,
     };
@@ -239,6 +241,7 @@ mod tests {
     fn a_path_in_a_stage_is_as_short_as_one_outside_and_its_long_form_still_names_it() {
         let path = "Preview-42/Data/Uploads/Resource";
         assert_eq!(short_path("Preview-42-Data", path), "Uploads");
+        assert_eq!(short_path("Shop-Api", "Shop/Api/Resource"), "Shop/Api");
         assert_eq!(short_path("Preview-42-Dat", path), "Preview-42/Data/Uploads");
         assert!(
             Named::new("Preview-42-Data/Uploads4F6EB0FD", Some(path)).answers_to("Preview-42-Data", "Preview-42/Data/Uploads")
