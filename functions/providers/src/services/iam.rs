@@ -34,6 +34,9 @@ fn deleted<T>(answer: Result<T, impl Into<CallError>>, attachments: Vec<String>)
     answer.map(|_| Progress::DELETED).map_err(|error| blockers::in_use(error.into(), &removed).into())
 }
 
+/// Stands in a message for a name that AWS has listed, and that may be the value of a secret in the state.
+const HIDDEN_NAME: &str = "***";
+
 /// The names in a recorded list. `None` if the state does not record the list. An empty list means that nothing is attached.
 fn principals<'r>(r: &'r Resource, property: &str) -> Result<Option<Vec<&'r str>>> {
     let Some(value) = r.properties.get(property) else { return Ok(None) };

@@ -1,8 +1,9 @@
 //! Groups, and the memberships that a stack added to them.
 
+use ebb_model::cdkd::resource::holds_mask;
 use ebb_model::{Row, json};
 
-use super::{deleted, name, principals, recorded_name};
+use super::{HIDDEN_NAME, deleted, name, principals, recorded_name};
 use crate::blockers::holders::departs;
 use crate::prelude::*;
 
@@ -42,11 +43,16 @@ pub(crate) async fn foreign_members<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bloc
     let mut found = Vec::new();
     for user in members.iter().map(|member| member.user_name()) {
         if !departs("AWS::IAM::User", user, cx).await? && !cx.inventory.rows().await?.iter().any(|row| adds(row, user, group)) {
+            let user = if cx.inventory.rows().await?.iter().any(adds_secret_user) { HIDDEN_NAME } else { user };
             let why = format!("the user {user} is a member, and this stack has not added it");
             found.push(FoundBlocker::new(Class::Relying, format!("the user {user}")).explained(why));
         }
     }
     Ok(found)
+}
+
+fn adds_secret_user(row: &Row) -> bool {
+    row.resource_type == "AWS::IAM::UserToGroupAddition" && holds_mask(&row.properties)
 }
 
 /// Says whether this record makes `user` a member of `group`.

@@ -6,7 +6,7 @@ use ebb_model::{ProvisionedBy, Row};
 use futures::future::join;
 use percent_encoding::percent_decode_str;
 
-use super::principals;
+use super::{HIDDEN_NAME, principals};
 use crate::blockers;
 use crate::blockers::holders::{class_of_existing, holder};
 use crate::prelude::*;
@@ -177,13 +177,16 @@ struct Entity {
     kind: &'static str,
     name: String,
     is_bounded: bool,
+    /// The state has a secret in place of a name, which may be this one.
+    may_be_secret: bool,
 }
 
 /// Returns a blocker for each of these roles, groups and users.
 async fn holders<'a>(entities: Vec<Entity>, cx: &Cx<'_>) -> Blockers<'a> {
     let mut found = Vec::new();
-    for Entity { kind, name, is_bounded } in entities {
-        let shown = format!("{} {name}{}", kind.to_lowercase(), if is_bounded { " (as its boundary)" } else { "" });
+    for Entity { kind, name, is_bounded, may_be_secret } in entities {
+        let shown_name = if may_be_secret { HIDDEN_NAME } else { &name };
+        let shown = format!("{} {shown_name}{}", kind.to_lowercase(), if is_bounded { " (as its boundary)" } else { "" });
         found.push(holder(shown, class_of_existing(&format!("AWS::IAM::{kind}"), &name, false, cx), cx).await?);
     }
     Ok(found)
@@ -215,9 +218,11 @@ impl Attached {
     fn unrecorded(&self, r: &Resource) -> Vec<Entity> {
         let kinds = [("Group", "Groups", &self.groups), ("Role", "Roles", &self.roles), ("User", "Users", &self.users)];
         let others = kinds.into_iter().flat_map(|(kind, property, found)| {
-            let recorded = principals(r, property).ok().flatten().unwrap_or_default();
+            let recorded = principals(r, property);
+            let may_be_secret = recorded.is_err();
+            let recorded = recorded.ok().flatten().unwrap_or_default();
             let others = found.iter().filter(move |one| !recorded.contains(&one.as_str()));
-            others.map(move |name| Entity { kind, name: name.clone(), is_bounded: false })
+            others.map(move |name| Entity { kind, name: name.clone(), is_bounded: false, may_be_secret })
         });
         others.collect()
     }
@@ -227,6 +232,6 @@ impl Attached {
 /// without it.
 async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<Entity>> {
     let Attached { roles, users, .. } = Attached::read(arn, "PermissionsBoundary", cx).await?;
-    let bounded = |kind| move |name| Entity { kind, name, is_bounded: true };
+    let bounded = |kind| move |name| Entity { kind, name, is_bounded: true, may_be_secret: false };
     Ok(roles.into_iter().map(bounded("Role")).chain(users.into_iter().map(bounded("User"))).collect())
 }

@@ -300,6 +300,15 @@ async fn a_permissions_boundary_stays_attached() {
     assert!(matches!(&progress, Ok(Progress::InProgress { message: note, .. }) if *note == named), "{progress:?}");
 }
 
+#[tokio::test]
+async fn a_role_whose_name_may_be_a_secret_is_not_named() {
+    let recorded = json!({ "Roles": ["{{resolve:secretsmanager:role}}"] });
+    let script = attached_to(entities(&[], &["hidden"], &["ann"], None));
+    let progress = Bench::new("AWS::IAM::ManagedPolicy", ARN, recorded).next(script).await;
+    let named = "in use by role ***, user ann";
+    assert!(matches!(&progress, Ok(Progress::InProgress { message, .. }) if *message == named), "{progress:?}");
+}
+
 /// AWS's own policies belong to all accounts, and Ebb would detach them from other stacks.
 #[tokio::test]
 async fn only_a_customer_managed_policy_is_deleted() {
