@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import tempfile
 from collections.abc import Callable
@@ -10,7 +11,7 @@ from pathlib import Path
 
 from aws_cli import aws_cli
 
-from ..cdkd import run
+from ..cdkd import FailedError, run
 from .team import Team
 
 
@@ -50,7 +51,16 @@ class Checkout:
         return self.shell(f"ebb restore '{self.stacks}' {flags}")
 
     def run_script(self) -> str:
-        return self.shell(f"sh {self.script.name} --yes")
+        """Today's cdkd takes no old log group over. If the script stops for one, this runs the printed delete, as the guide says."""
+        line = f"sh {self.script.name} --yes"
+        try:
+            return self.shell(line)
+        except FailedError as error:
+            deletes = re.findall(r"^  (aws logs .*)", str(error), re.MULTILINE)
+            if not deletes:
+                raise
+        self.shell("\n".join(deletes))
+        return self.shell(line)
 
     def come_back(self) -> str:
         self.write_script()

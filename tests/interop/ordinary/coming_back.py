@@ -51,16 +51,7 @@ class _Shop:
         return re.findall(rf"^  ((?:{start}).*)", self.team.paste(f"ebb leftovers {self.stack}").out, re.MULTILINE)
 
     def come_back(self) -> str:
-        checkout = self.checkout()
-        checkout.write_script()
-        try:
-            said = checkout.run_script()
-        except FailedError as error:
-            # A newer cdkd takes no old log group over.
-            deletes = re.findall(r"^  (aws logs .*)", str(error), re.MULTILINE)
-            require(bool(deletes), "only a log group may stop the script", error)
-            checkout.shell("\n".join(deletes))
-            said = checkout.run_script()
+        said = self.checkout().come_back()
         require(f"Restored {self.stack}" in said, "the script must say that it is done", said)
         return said
 

@@ -120,7 +120,8 @@ def _outlasts_each_failure(team: Team) -> None:
     for service, action in (("dynamodb", "DescribeTable"), ("cloudcontrol", "GetResource"), ("cognito-idp", "DescribeUserPool")):
         with preview.refusing(service=service, action=action):
             failure = _failure(checkout)
-        require("cdkd has not imported" in failure, "an import must remain", failure)
+        # Today's cdkd fails by itself. An older one succeeds, so the script has to notice.
+        require("were not imported" in failure or "cdkd has not imported" in failure, "an import must remain", failure)
         preview.outlast_sweeps(f"an import without {action}")
     for part, at in (("Data", "first"), ("Data", "last"), ("Web", "last")):
         with preview.pipeline.failing(part, at):
