@@ -3,6 +3,7 @@
 
 mod later;
 mod one_stack;
+mod plans;
 mod properties;
 mod screens;
 mod session;
