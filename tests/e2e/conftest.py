@@ -18,9 +18,11 @@ from shared_fixtures import ebb  # noqa: F401
 
 # The files that take longest. They run first, so that the processes of a tier end at about the same time.
 LONGEST = (
-    "test_several.py", "test_release.py", "test_commands.py", "test_stacks_wait.py", "test_only_leftovers.py", "test_types.py", "test_sweep.py",
-    "test_cli.py", "test_holders_of_services.py", "test_update.py", "test_sweep_plan.py",
-    "test_state_size.py", "test_schedules.py", "test_undeploy.py", "test_sweep_turns.py", "test_upgrade.py", "test_stop.py",
+    "test_restore_script.py", "test_update.py", "test_release.py", "test_commands.py", "test_previews.py", "test_several_locks.py",
+    "test_several.py", "test_saving.py", "test_holders_of_services.py", "test_types.py", "test_stacks_wait.py", "test_only_leftovers.py",
+    "test_what_stays.py", "test_sweep.py", "test_pushes.py", "test_objecting.py", "test_cli_accounts.py", "test_previews_life.py",
+    "test_public_reports.py", "test_round_trips.py", "test_cli.py", "test_new_account.py", "test_blockers.py", "test_stop.py",
+    "test_upgrade.py", "test_shared_network.py", "test_stop_throttled.py",
 )
 
 

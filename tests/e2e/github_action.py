@@ -7,6 +7,7 @@ import subprocess
 import sys
 
 from app import ARTIFACTS, ROOT
+from emulator.certificates import one_certificate
 
 
 def action(app, folder, **inputs):
@@ -16,6 +17,6 @@ def action(app, folder, **inputs):
         file.write_text("")
     given = {"if-exists": "true", **{name.replace("_", "-"): value for name, value in inputs.items()}}
     environment = {**app.emulator.environment(), "AWS_EC2_METADATA_DISABLED": "true", "HOME": str(folder), "PATH": str(ARTIFACTS),
-                   "EBB_INPUTS": json.dumps(given), "GITHUB_STEP_SUMMARY": str(summary), "GITHUB_OUTPUT": str(outputs)}
+                   "EBB_INPUTS": json.dumps(given), "GITHUB_STEP_SUMMARY": str(summary), "GITHUB_OUTPUT": str(outputs), **one_certificate()}
     done = subprocess.run([sys.executable, "-B", ROOT / ".github/actions/teardown/teardown.py"], env=environment, cwd=folder, check=False)
     return done.returncode, dict(line.split("=", 1) for line in outputs.read_text().splitlines()), summary.read_text()

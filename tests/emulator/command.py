@@ -16,6 +16,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from .certificates import one_certificate
+
 _CONTROL = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 
 
@@ -52,7 +54,7 @@ class Command:
                  "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1"}
         # No test may reach anything but the emulator.
         fixed = {"AWS_ENDPOINT_URL": self.endpoint, "AWS_EC2_METADATA_DISABLED": "true"}
-        return {name: value for name, value in {**usual, **self.variables, **fixed}.items() if value is not None}
+        return {name: value for name, value in {**usual, **one_certificate(), **self.variables, **fixed}.items() if value is not None}
 
     def __call__(self, *arguments: str) -> Ran:
         return self._run([str(self.program), *arguments])

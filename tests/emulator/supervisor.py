@@ -22,8 +22,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-from botocore.httpsession import DEFAULT_CA_BUNDLE
-
+from .certificates import one_certificate
 from .proxy import Proxy
 
 _SECONDS_TO_START = 60
@@ -76,7 +75,7 @@ class Supervisor:
         return {
             **_clean_environment(),
             "AWS_ENDPOINT_URL": self.proxy.url,
-            "SSL_CERT_FILE": str(self._one_certificate()),
+            **one_certificate(),
             "GATEWAY_PORT": str(port),
             "BIND_HOST": "127.0.0.1",
             "MINISTACK_HOST": "localhost",
@@ -87,13 +86,6 @@ class Supervisor:
             "SFN_WAIT_SCALE": str(self.wait_scale),
             "DOCKER_HOST": "unix:///nowhere",
         }
-
-    def _one_certificate(self) -> Path:
-        """A file with one root certificate. No call uses TLS, but each container would read all certificates of the machine."""
-        first, end, _ = Path(DEFAULT_CA_BUNDLE).read_text().partition("-----END CERTIFICATE-----\n")
-        path = self.directory / "root.pem"
-        path.write_text(first + end)
-        return path
 
     def _start_strict(self) -> subprocess.Popen[bytes]:
         command = [sys.executable, "-P", "-m", "emulator.strict", self.proxy.url, str(self.wait_scale)]
