@@ -148,7 +148,8 @@ def _outlasts_each_failure(team: Team) -> None:
 def _spares_a_later_saving(team: Team) -> None:
     preview = _Swept(team, 5, "Uploads")
     preview.checkout.write_script()
-    with preview.refusing(service="dynamodb", action="DescribeTable"):
+    # The script has to fail after its saving. Today's cdkd would already fail the first check at a resource that it cannot read.
+    with preview.refusing(service="s3", action="PutObject", match="/state.json"):
         _failure(preview.checkout)
     team.paste(f"ebb save {preview.pipeline.stacks['Data']} Orders")
     last = preview.checkout.run_script()
