@@ -50,9 +50,9 @@ class Checkout:
             script.unlink()
         return self.shell(f"ebb restore '{self.stacks}' {flags}")
 
-    def run_script(self) -> str:
+    def run_script(self, command: str = "") -> str:
         """Today's cdkd takes no old log group over. If the script stops for one, this runs the printed delete, as the guide says."""
-        line = f"sh {self.script.name} --yes"
+        line = f"{command or f'sh {self.script.name}'} --yes"
         try:
             return self.shell(line)
         except FailedError as error:

@@ -179,7 +179,7 @@ def _serves_a_program(team: Team) -> None:
     checkout = preview.checkout
     [write] = team.paste(f"ebb leftovers '{checkout.stacks}' --json").json["nextCommands"]
     [run] = json.loads(checkout.shell(f"{write['command']} --json"))["nextCommands"]
-    checkout.shell(f"{run['command']} --yes")
+    checkout.run_script(run["command"])
     preview.require_working(_SAVED)
 
 
