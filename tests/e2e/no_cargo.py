@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-# `--version` and `metadata` only read, and do not use the build folder.
+# `--version`, `metadata` and `tree` only read, and do not use the build folder.
 _CARGO = """#!/bin/sh
-case "$1" in --version | metadata) exec {real} "$@" ;; esac
+case "$1" in --version | metadata | tree) exec {real} "$@" ;; esac
 echo "cargo $*" >> {log}
 echo "A test must not start cargo $1. Let make build what it needs before pytest starts." >&2
 exit 1
