@@ -65,9 +65,10 @@ def table(text):
     return [line.split(maxsplit=1) for line in text.rpartition("RESULT\n")[2].partition("\n\n")[0].splitlines()]
 
 
-@pytest.mark.parametrize(("tie", "way"), [(shared, "command"), (shared, "action"), (contents, "command"), (contents, "action"), (cycle, "command")])
+@pytest.mark.parametrize("way", ["command", "action"])
+@pytest.mark.parametrize("tie", [variable, key, imports, shared, contents, cycle])
 def test_the_plan_deletes_what_the_run_deletes(fast_app, ebb, stacks, tmp_path, tie, way):
-    """The command names the stacks in one order, and the action in the other. `cli/src/tests/several/plans.rs` has the other ties."""
+    """The command names the stacks in one order, and the action in the other."""
     data, api = stacks("Data", "Api")
     staying = tie(data, api)
 
