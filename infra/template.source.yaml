@@ -37,7 +37,7 @@ Parameters:
       Ebb may delete these stacks, and on request their retained data, beside what AllowStacks and AllowDeleteRetained name. DenyStacks, keeps and
       the protect tag still win. This parameter deletes nothing by itself. It is the default of ebb previews.
     Default: ""
-    # A function does not start with a pattern that functions/engine/src/previews/patterns.rs refuses, so this has the same rules.
+    # A function does not start with a pattern that functions/model/src/pull_request/patterns.rs refuses, so this has the same rules.
     AllowedPattern: '^$|^ *[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?([ ,]+[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?)* *$'
     ConstraintDescription: >-
       patterns such as Shop-pr-{number},Shop-pr-{number}-*. Each begins with a letter, has only letters, digits, hyphens, * and ?, and has {number}

@@ -11,9 +11,9 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_api::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest, WorkerRequest};
-use ebb_engine::leftovers::{Entry, Kind, List, SavedRow};
 use ebb_engine::lock::TTL;
-use ebb_engine::record::RECORD_VERSION;
+use ebb_engine::stored::list::{Entry, Kind, List, SavedRow};
+use ebb_engine::stored::record::RECORD_VERSION;
 use ebb_engine::{Guardrails, RunRecord, migrate};
 use ebb_model::aws::Services;
 use ebb_model::{
@@ -152,7 +152,7 @@ impl Upgraded {
             Run { run_id, execution, owner, timestamp, account, bucket, bucket_region, prefix, stack, region, ..Run::default() };
         ebb_store::lock::acquire_all(&*self.bucket, clock, &run).await.unwrap();
 
-        let planner = ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), guardrails());
+        let planner = ebb_service::deps::PlannerDeps::new(self.services.clone(), guardrails());
         let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
         for _ in 0..10 {
             let plan = ebb_service::handlers::planner::handle(PlannerRequest::Plan(Box::new(request.clone())), &planner);
@@ -172,7 +172,7 @@ impl Upgraded {
 
     /// Does what the keeper does after its teardown has failed.
     async fn settle(&self) {
-        let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+        let deps = ebb_service::deps::FinalizerDeps {
             services: self.services.clone(),
             app: "ebb".into(),
             history_days: 365,

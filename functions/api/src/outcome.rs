@@ -2,7 +2,7 @@
 
 use ebb_engine::RunOutput;
 use ebb_engine::plan::EffectKind;
-use ebb_engine::record::Counts;
+use ebb_engine::stored::record::Counts;
 use ebb_engine::sweep::excluded::is_meant_to_stay;
 use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
 use ebb_model::request::{NameInSweep, is_of_leftovers};

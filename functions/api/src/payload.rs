@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-pub use ebb_engine::record::PlanNext;
+pub use ebb_engine::stored::record::PlanNext;
 use ebb_engine::sweep::payload as sweep;
 use ebb_engine::{Task, TaskResult};
 use ebb_model::request::ForceUnlockRequest;

@@ -1,6 +1,6 @@
 //! The questions that the function `{app}-query` answers.
 
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::summary::{StackReport, WarningGroup};
 use ebb_model::json::is_default;

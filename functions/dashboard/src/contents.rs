@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::needs::graph_with_named_needs;
 use ebb_engine::neighbours::Tie;
 use ebb_engine::plan::functions_with_interfaces;
-use ebb_engine::retention::needs::graph_with_named_needs;
 use ebb_engine::sweep::Tree;
 use ebb_engine::{CriticalPath, Graph, Node};
 use ebb_model::cdkd::state::Journal;

@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::query::{Dates, Leftover};
 use ebb_engine::RunOutput;
-use ebb_engine::leftovers::{Entry, Kind, is_console_link};
+use ebb_engine::leftovers::is_console_link;
 use ebb_engine::older_cdkd::adoption::EXPOSED_TO_PUSH;
 use ebb_engine::outcome::Plan;
+use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::request::{OnlyLeftovers, label};
 use ebb_model::{Options, Request, RequestOption, is_region, is_stack_name, root_of};
 use ebb_render::command::{Ebb, Verb};
@@ -41,7 +42,7 @@ impl Tab {
         let own = match entry.kind {
             Kind::FinalSnapshot | Kind::Backups => Tab::Snapshots,
             _ if entry.resource_type.starts_with("AWS::KMS::") => Tab::Keys,
-            _ if entry.resource_type == ebb_engine::leftovers::LOG_GROUP => Tab::LogGroups,
+            _ if entry.resource_type == ebb_model::log_groups::LOG_GROUP => Tab::LogGroups,
             _ => Tab::Resources,
         };
         self == Tab::All || self == own

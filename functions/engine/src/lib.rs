@@ -1,28 +1,30 @@
 //! Decides what Ebb does. It has no input, output or clock, so tests and the simulation run exactly the code that the functions run.
 //!
+//! The table begins with the lowest layer. A folder imports only from its own row and from the rows above that.
+//!
 //! | folder | what it has |
 //! | --- | --- |
-//! | `guardrails`, `keeps` | whether a whole stack may be torn down |
-//! | `graph` | the resources of a run, and the order of their deletes |
 //! | `references` | which resources a recorded resource names |
-//! | `retention` | which resources stay, why, and what stays with them |
+//! | `graph` | the resources of a run, and the order of their deletes |
+//! | `lock`, `keeps` | the rules of the lock, and of a keep |
+//! | `stored` | the run record, the list of leftovers, saved rows, marks and the index, without any rule |
+//! | `task`, `same`, `critical_path` | what a worker gets and answers, whether two records mean one resource, how long deletes take |
+//! | `guardrails` | whether a whole stack may be torn down |
+//! | `needs` | what has to stay with a resource that stays |
+//! | `log_groups` | the log groups that AWS makes for resources |
+//! | `marks`, `leftovers`, `older_cdkd` | what Ebb remembers of needs and choices, what teardowns leave, and what only an older cdkd needs |
 //! | `neighbours` | what other stacks record or need |
-//! | `marks` | what Ebb remembers of needs and choices that no state shows |
-//! | `saving` | how a person saves data without a teardown |
+//! | `retention` | which resources stay, and why |
 //! | `orphans` | what earlier deployments have left |
-//! | `leftovers`, `log_groups` | what teardowns leave in AWS, and which of that a later run may delete |
-//! | `restore` | how a deleted stack can come back |
-//! | `record`, `migrate` | the run record, and how older stored forms open |
-//! | `plan` | what a dry run shows, and how it binds a teardown |
-//! | `waves` | which resources are checked or deleted next |
 //! | `delete` | the call that deletes one resource, with its retries and its protection |
+//! | `waves`, `plan` | which resources are checked or deleted next, what a dry run shows, and how it binds a teardown |
+//! | `saving`, `restore` | how a person saves data without a teardown, and how a deleted stack can come back |
 //! | `outcome` | the output of a teardown |
-//! | `lock` | the rules of the lock |
-//! | `sweep` | which stacks a sweep chooses, and its summary |
 //! | `previews` | when the preview of a pull request is due |
-//! | `stack_order` | in which order several stacks are torn down |
-//! | `older_cdkd` | what only the stacks of an older cdkd need |
+//! | `sweep`, `stack_order` | which stacks a sweep chooses, its summary, and the order of several stacks |
+//! | `migrate` | how the stored forms of earlier releases open |
 
+pub mod critical_path;
 pub mod delete;
 pub mod graph;
 pub mod guardrails;
@@ -32,27 +34,30 @@ pub mod lock;
 pub mod log_groups;
 pub mod marks;
 pub mod migrate;
+pub mod needs;
 pub mod neighbours;
 pub mod older_cdkd;
 pub mod orphans;
 pub mod outcome;
 pub mod plan;
 pub mod previews;
-pub mod record;
 pub(crate) mod references;
 pub mod restore;
 pub mod retention;
+pub mod same;
 pub mod saving;
 pub mod stack_order;
+pub mod stored;
 pub mod sweep;
+pub mod task;
 pub mod waves;
 
+pub use critical_path::CriticalPath;
 pub use graph::fate::{Fate, Retention};
 pub use graph::{Graph, Node};
 pub use guardrails::Guardrails;
-pub use neighbours::state_summary::StateSummary;
 pub use outcome::{ReportFiles, RunOutput};
-pub use record::status::Status;
-pub use record::wave::{RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
-pub use record::{ResourceRecord, RunRecord};
-pub use waves::CriticalPath;
+pub use stored::record::status::Status;
+pub use stored::record::{ResourceRecord, RunRecord};
+pub use stored::summary::StateSummary;
+pub use task::{RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::leftovers::Tally;
 use crate::neighbours::{Tie, TieKind};
 use crate::plan::EffectGroup;
-use crate::record::Counts;
+use crate::stored::record::Counts;
 
 /// The output of a teardown's execution.
 #[serde_with::skip_serializing_none]

@@ -3,7 +3,8 @@ use ebb_model::cdkd::state::size;
 use ebb_runtime::aws::services;
 use ebb_runtime::lambda::{read, verified};
 use ebb_runtime::serve;
-use ebb_service::handlers::finalizer::{FinalizerDeps, handle};
+use ebb_service::deps::FinalizerDeps;
+use ebb_service::handlers::finalizer::handle;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {

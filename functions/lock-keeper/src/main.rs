@@ -1,6 +1,7 @@
 use ebb_engine::Guardrails;
 use ebb_runtime::{aws, serve};
-use ebb_service::handlers::lock_keeper::{KeeperDeps, answer};
+use ebb_service::deps::KeeperDeps;
+use ebb_service::handlers::lock_keeper::answer;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {

@@ -5,7 +5,8 @@ use ebb_model::cdkd::state::size;
 use ebb_runtime::scheduler::AwsScheduler;
 use ebb_runtime::topics::SnsTopics;
 use ebb_runtime::{aws, serve};
-use ebb_service::handlers::planner::{PlannerDeps, handle, read};
+use ebb_service::deps::PlannerDeps;
+use ebb_service::handlers::planner::{handle, read};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {

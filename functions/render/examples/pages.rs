@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::path::PathBuf;
 
-use ebb_engine::record::Ended;
+use ebb_engine::stored::record::Ended;
 use ebb_engine::sweep::summary::{LocationOutcome, SweepReport};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::{Code, Millis, Preflight, Reason, RunResult};

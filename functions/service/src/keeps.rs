@@ -9,7 +9,7 @@ use ebb_runtime::places::OpenPlace;
 use ebb_store::keeps;
 use ebb_store::keeps::{Ending, UnreadKeep};
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 /// Checks the request and writes the keep of its stack. `unread` says what happens to an earlier keep that cannot be read.
 pub(crate) async fn keep(request: &KeepRequest, unread: UnreadKeep, deps: &KeeperDeps) -> Result<KeepReply> {

@@ -4,7 +4,8 @@
 //!
 //! | folder | what it has |
 //! | --- | --- |
-//! | `handlers` | the entry of each Lambda function |
+//! | `handlers` | the entry of each Lambda function, which no other folder imports |
+//! | `deps` | the clients and settings of each function |
 //! | `open` | the first call of a teardown, from its check to its first plan |
 //! | `check` | whether a request may start |
 //! | `lock` | taking, renewing, closing and removing locks |
@@ -26,6 +27,7 @@
 mod advice;
 mod buckets;
 pub mod check;
+pub mod deps;
 mod finish;
 mod first_record;
 pub mod forecast;

@@ -8,7 +8,7 @@ use ebb_runtime::places::OpenPlace;
 use ebb_store::keeps::UnreadKeep;
 use ebb_store::saving;
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 use crate::keeps;
 use crate::saving::retain;
 

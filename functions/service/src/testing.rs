@@ -13,7 +13,8 @@ use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, V
 use serde_json::{Value, json};
 
 use crate::check::{CheckAnswer, check};
-use crate::handlers::planner::{PlannerDeps, handle};
+use crate::deps::PlannerDeps;
+use crate::handlers::planner::handle;
 
 pub(crate) const T: Millis = 1_765_000_000_000;
 pub(crate) const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:nightly-7";

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::leftovers::{Entry, Kind, List, Lives};
+use ebb_engine::leftovers::Lives;
 use ebb_engine::migrate;
+use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, are_known, refuse_inherited_confirmation, resolve};
 use ebb_model::{Bucket, ResourceId, Result, Run};
 

@@ -1,8 +1,8 @@
 //! Asks whether a CloudFormation stack owns the data that a delete would remove. The planner decides which tasks ask.
 
 use ebb_engine::delete;
-use ebb_engine::record::wave::{EmptiedStore, Owned, OwnerDoubt, StackQuestion};
-use ebb_engine::retention::needs::emptied_by_helper;
+use ebb_engine::needs::emptied_by_helper;
+use ebb_engine::task::{EmptiedStore, Owned, OwnerDoubt, StackQuestion};
 use ebb_model::provider::denial;
 use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Resource, Row, text};
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use ebb_api::payload::DeleteRequest;
-use ebb_engine::record::wave::OwnerQuestion;
+use ebb_engine::task::OwnerQuestion;
 use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
 use ebb_model::cdkd::state::{Origin, Schemas, record_set_group};
 use ebb_model::provider::blockers::Checked;

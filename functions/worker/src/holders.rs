@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_engine::leftovers::{List, Lives};
+use ebb_engine::leftovers::Lives;
 use ebb_engine::lock::Reading;
-use ebb_engine::marks::holder::{Gone, Holder, HolderKind, Question};
+use ebb_engine::marks::holder::{Gone, Question};
 use ebb_engine::migrate;
+use ebb_engine::stored::list::List;
+use ebb_engine::stored::mark::{Holder, HolderKind};
 use ebb_model::id::nesting;
 use ebb_model::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
 use ebb_providers::with_fence;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use ebb_engine::TaskResult;
-use ebb_engine::leftovers::List;
-use ebb_engine::plan::foreseen::Effect;
-use ebb_engine::record::key_use::KeyUse;
 use ebb_engine::retention::key_use::{Knowledge, if_going, judge};
+use ebb_engine::stored::list::List;
+use ebb_engine::stored::record::KeyUse;
+use ebb_engine::stored::record::foreseen::Effect;
 use ebb_model::provider::blockers::{Course, Recorded};
 use ebb_model::provider::encrypted::{EncryptedData, Gap};
 use ebb_model::{Bucket, Code, Context, Result, RunResult};

@@ -7,7 +7,8 @@
 use std::sync::Arc;
 
 use ebb_engine::leftovers::parts::whole_of;
-use ebb_engine::leftovers::{Entry, List, Lives, WhyEntryStays};
+use ebb_engine::leftovers::{Lives, WhyEntryStays};
+use ebb_engine::stored::list::{Entry, List};
 use ebb_engine::{Guardrails, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Proof, Schemas};
 use ebb_model::{

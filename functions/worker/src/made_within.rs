@@ -3,7 +3,8 @@
 //! For example, another repository's preview has left a log group, and today's deployment has reported its create, although it
 //! has only taken the group over. The group is older than the pull request, so it stays.
 
-use ebb_engine::leftovers::{Entry, WhyEntryStays};
+use ebb_engine::leftovers::WhyEntryStays;
+use ebb_engine::stored::list::Entry;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::request::MadeWithin;
 use ebb_model::time::words;

@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use ebb_engine::marks::holder::{Holder, OtherCopies};
+use ebb_engine::stored::mark::Holder;
+use ebb_engine::stored::record::OtherCopies;
 use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Row};
 use ebb_providers::with_fence;

@@ -1,7 +1,7 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_engine::log_groups::made_by_aws::LogGroup;
+use ebb_engine::stored::record::LogGroup;
 use ebb_engine::{Fate, RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Schemas, is_journal_id};
 use ebb_model::{Bucket, Code, Resource, Result, Row, Run, RunError, StackKey};

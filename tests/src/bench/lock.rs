@@ -169,17 +169,13 @@ impl Setup {
         Ok(())
     }
 
-    pub(super) fn keeper(&self) -> ebb_service::handlers::lock_keeper::KeeperDeps {
-        ebb_service::handlers::lock_keeper::KeeperDeps {
-            services: self.services.clone(),
-            guardrails: self.guardrails.clone(),
-            home_region: None,
-        }
+    pub(super) fn keeper(&self) -> ebb_service::deps::KeeperDeps {
+        ebb_service::deps::KeeperDeps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None }
     }
 
     /// A planner in a new container.
-    pub(super) fn planner(&self) -> ebb_service::handlers::planner::PlannerDeps {
-        ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone())
+    pub(super) fn planner(&self) -> ebb_service::deps::PlannerDeps {
+        ebb_service::deps::PlannerDeps::new(self.services.clone(), self.guardrails.clone())
     }
 }
 

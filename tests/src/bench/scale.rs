@@ -12,7 +12,7 @@ use ebb_model::aws::Services;
 use ebb_model::{Execution, Millis, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
-use ebb_service::handlers::planner::PlannerDeps;
+use ebb_service::deps::PlannerDeps;
 use ebb_testing::{FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

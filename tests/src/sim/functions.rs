@@ -161,10 +161,10 @@ impl ProviderFactory for SimServices {
 /// One container of a function, with its state.
 #[derive(Clone)]
 enum Container {
-    Planner(Arc<ebb_service::handlers::planner::PlannerDeps>),
+    Planner(Arc<ebb_service::deps::PlannerDeps>),
     Worker(Arc<ebb_worker::Deps>),
-    LockKeeper(Arc<ebb_service::handlers::lock_keeper::KeeperDeps>),
-    Finalizer(Arc<ebb_service::handlers::finalizer::FinalizerDeps>),
+    LockKeeper(Arc<ebb_service::deps::KeeperDeps>),
+    Finalizer(Arc<ebb_service::deps::FinalizerDeps>),
 }
 
 impl Container {
@@ -249,14 +249,14 @@ impl Functions {
         }
         let (services, guardrails) = (self.services(sim, function), self.guardrails.clone());
         match function {
-            0 => Container::Planner(Arc::new(ebb_service::handlers::planner::PlannerDeps::new(services, guardrails))),
+            0 => Container::Planner(Arc::new(ebb_service::deps::PlannerDeps::new(services, guardrails))),
             1 => Container::Worker(Arc::new(ebb_worker::Deps { services, providers: self.sim_services.clone(), guardrails })),
-            2 => Container::LockKeeper(Arc::new(ebb_service::handlers::lock_keeper::KeeperDeps {
+            2 => Container::LockKeeper(Arc::new(ebb_service::deps::KeeperDeps {
                 services,
                 guardrails,
                 home_region: Some("us-east-1".into()),
             })),
-            _ => Container::Finalizer(Arc::new(ebb_service::handlers::finalizer::FinalizerDeps {
+            _ => Container::Finalizer(Arc::new(ebb_service::deps::FinalizerDeps {
                 services,
                 app: "ebb".into(),
                 history_days: 365,

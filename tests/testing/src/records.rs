@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_api::payload::PlanNext;
-use ebb_engine::record::{Answer, Ended, RECORD_VERSION, StateDigests};
+use ebb_engine::stored::record::{Answer, Ended, RECORD_VERSION, StateDigests};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::{Code, Millis, Preflight, Reason, RunResult};
 use serde_json::json;

@@ -146,7 +146,7 @@ impl App {
 
     /// Each call has a cold container, so that nothing depends on what a planner remembers.
     async fn planner<T: DeserializeOwned>(&self, request: PlannerRequest) -> T {
-        let deps = ebb_service::handlers::planner::PlannerDeps::new(self.services.clone(), self.guardrails.clone());
+        let deps = ebb_service::deps::PlannerDeps::new(self.services.clone(), self.guardrails.clone());
         parsed(ebb_service::handlers::planner::handle(request, &deps).await.unwrap())
     }
 
@@ -155,7 +155,7 @@ impl App {
             let (services, guardrails) = (self.services.clone(), self.guardrails.clone());
             let answer = ebb_service::handlers::lock_keeper::handle(
                 request,
-                &ebb_service::handlers::lock_keeper::KeeperDeps { services, guardrails, home_region: None },
+                &ebb_service::deps::KeeperDeps { services, guardrails, home_region: None },
             )
             .await;
             answer.unwrap();
@@ -173,7 +173,7 @@ impl App {
     }
 
     async fn stop(&self, run: Run) -> RunOutput {
-        let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+        let deps = ebb_service::deps::FinalizerDeps {
             services: self.services.clone(),
             app: "ebb".into(),
             history_days: 90,

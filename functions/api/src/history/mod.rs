@@ -11,7 +11,7 @@ use std::fmt;
 pub use attention::Attention;
 use ebb_engine::RunOutput;
 use ebb_engine::outcome::LeftResource;
-use ebb_engine::record::Counts;
+use ebb_engine::stored::record::Counts;
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::StackReport;

@@ -1,8 +1,9 @@
 //! Which leftovers a question is about. The installation applies this before it cuts its answer.
 
-use ebb_engine::leftovers::{Entry, Kind, LOG_GROUP};
+use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::id::names::MAX_STACK_NAME;
 use ebb_model::json::is_default;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::text::glob;
 use ebb_model::{Millis, Result, RunResult};
 use globset::GlobSet;

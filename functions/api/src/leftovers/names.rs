@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::leftovers::{Entry, List};
+use ebb_engine::stored::list::{Entry, List};
 use ebb_model::request::label::ShortNames;
 use ebb_model::{StackRef, text};
 

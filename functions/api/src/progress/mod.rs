@@ -3,7 +3,7 @@
 pub mod waits;
 
 use ebb_engine::plan::EffectGroup;
-use ebb_engine::record::LastCall;
+use ebb_engine::stored::record::LastCall;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, plan};
 use ebb_model::{Code, Millis, Preflight, Reason, Remedy, text};
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,8 @@
 //! Names the doctor's test stack. No name is exempt from the guardrails, so it has to fit a pattern of `AllowStacks` or `Previews`.
 
-use ebb_engine::previews::Patterns;
 use ebb_model::id::nesting;
 use ebb_model::is_stack_name;
+use ebb_model::pull_request::Patterns;
 
 pub(super) const DEFAULT_PREFIX: &str = "EbbDoctor";
 /// The resources are named after the stack, and a schedule group's name has 64 characters.

@@ -2,9 +2,10 @@
 
 use ebb_api::previews::{Previews, Wanted};
 use ebb_api::query::{Place, Question};
+use ebb_engine::previews::Preview;
 use ebb_engine::previews::records::Records;
-use ebb_engine::previews::{Patterns, Preview};
 use ebb_model::Millis;
+use ebb_model::pull_request::Patterns;
 use ebb_model::text::count;
 use ebb_model::time::words::ago;
 

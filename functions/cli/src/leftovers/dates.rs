@@ -2,7 +2,7 @@
 
 use ebb_api::list::Next;
 use ebb_api::query::Leftover;
-use ebb_engine::leftovers::LeftBy;
+use ebb_engine::stored::list::LeftBy;
 use ebb_model::time::words::day;
 use ebb_render::list::{Statement, leftover_outlook};
 

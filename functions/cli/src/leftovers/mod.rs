@@ -15,7 +15,7 @@ use ebb_api::leftovers::filter::LeftoverFilter;
 use ebb_api::list::search::StackSearch;
 use ebb_api::list::{FoundStack, Next};
 use ebb_api::query::{Dates, Leftover, Leftovers, Place, Question};
-use ebb_engine::leftovers::Kind;
+use ebb_engine::stored::list::Kind;
 use ebb_model::request::OnlyLeftovers;
 use ebb_model::request::json::set;
 use ebb_model::text::count;

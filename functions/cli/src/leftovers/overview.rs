@@ -1,7 +1,8 @@
 //! The leftovers of several stacks: a row for each stack, and another one for those of its entries that have another fate.
 
 use console::measure_text_width;
-use ebb_engine::leftovers::{Entry, Sort, Tally};
+use ebb_engine::leftovers::{Sort, Tally};
+use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::stuck::in_few_words;
 use ebb_model::text::count;
 use ebb_render::list::Statement;

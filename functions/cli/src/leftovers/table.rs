@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use ebb_api::list::Next;
 use ebb_api::query::Leftover;
-use ebb_engine::leftovers::{Entry, Kind};
+use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::request::label;
 use ebb_model::text;
 use ebb_model::text::{count, sentence};

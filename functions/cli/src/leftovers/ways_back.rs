@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use ebb_api::query::{Leftover, Leftovers};
-use ebb_engine::leftovers::Kind;
 use ebb_engine::restore::ways_back::Comeback;
+use ebb_engine::stored::list::Kind;
 use ebb_model::text::count;
 use ebb_model::time::duration::DAY;
 use ebb_model::time::words::in_utc;

@@ -1,9 +1,10 @@
 //! The plan for the leftovers of one stack, without `--verbose`. It has a line for what is lost and one for what stays, unless a
 //! leftover needs more words than its name.
 
-use ebb_engine::leftovers::{LOG_GROUP, noun};
+use ebb_engine::leftovers::noun;
 use ebb_engine::plan::{Affected, EffectKind};
 use ebb_model::Request;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::text::{count, it_or_them};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::said;

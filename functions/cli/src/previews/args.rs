@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use ebb_api::query::Installation;
-use ebb_engine::previews::Patterns;
 use ebb_github::{DEFAULT_API_URL, GitHub, Settings};
+use ebb_model::pull_request::Patterns;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::{Millis, Options, text};
 

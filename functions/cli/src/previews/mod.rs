@@ -24,8 +24,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) use args::PreviewsArgs;
 use args::{DeleteArgs, PreviewsCommand, Which};
 use ebb_api::query::Place;
-use ebb_engine::previews::{Patterns, records};
+use ebb_engine::previews::records;
 use ebb_github::GitHub;
+use ebb_model::pull_request::Patterns;
 use ebb_model::text::count;
 use ebb_render::previews::{Outcome, Row, Words};
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use ebb_api::progress::{ResourceProgress, RunProgress};
 use ebb_api::query::{Place, Question};
-use ebb_engine::record::Counts;
+use ebb_engine::stored::record::Counts;
 use ebb_engine::{RunOutput, Status};
 use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;

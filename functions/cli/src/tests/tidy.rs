@@ -106,7 +106,7 @@ async fn a_plan_of_leftovers_offers_one_confirmation_for_the_orphans_that_the_re
     confirming.as_object_mut().unwrap().extend(asked.as_object().unwrap().clone());
     assert_eq!(team.run(confirming).await["result"], "LeftoversDeleted", "{printed}");
     let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {}})).await;
-    assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_engine::leftovers::Kind::PendingDeletion), "{left:?}");
+    assert!(left.leftovers.iter().all(|left| left.entry.kind == ebb_engine::stored::list::Kind::PendingDeletion), "{left:?}");
 }
 
 #[tokio::test(start_paused = true)]

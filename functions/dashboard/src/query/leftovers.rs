@@ -81,8 +81,8 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
 mod tests {
     use ebb_api::query::{Installation, Leftover, Leftovers};
     use ebb_engine::Node;
-    use ebb_engine::marks::holder::Holder;
     use ebb_engine::marks::paths::MarkPaths;
+    use ebb_engine::stored::mark::Holder;
     use ebb_model::cdkd::state::bare_row;
     use ebb_model::{Run, StackKey};
     use serde_json::{Value, json};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_engine::leftovers::{Entry, List};
 use ebb_engine::restore::ways_back::WaysBack;
+use ebb_engine::stored::list::{Entry, List};
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::request::run::StateLocation;
 use ebb_model::{Result, Run, StackRef, Target, is_region, is_stack_name, root_of};

@@ -115,7 +115,7 @@ fn execution(arn: &str) -> Markup {
 
 #[cfg(test)]
 mod tests {
-    use ebb_engine::record::RECORD_VERSION;
+    use ebb_engine::stored::record::RECORD_VERSION;
     use ebb_engine::{ResourceRecord, RunRecord, Status};
     use ebb_model::Code;
     use serde_json::json;

@@ -15,7 +15,7 @@ use ebb_model::{
     Resource, text,
 };
 
-use crate::plan::foreseen::{Beyond, Effect};
+use crate::stored::record::foreseen::{Beyond, Effect};
 
 /// How long AWS may still refuse a delete for a protection that was switched off.
 const SETTLES: Duration = Duration::from_secs(60);

@@ -123,3 +123,18 @@ pub(crate) fn spared_by_type(resource_type: &str) -> Option<Retention> {
     };
     Some(Retention::Spared(why.to_owned()))
 }
+
+/// Returns the nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them
+/// does.
+pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
+    if !run.options.delete_retained {
+        return Vec::new();
+    }
+    let by_policy = |node: &Node| Fate::recorded(&node.row).is_retained();
+    let retained_stacks: Vec<&Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && by_policy(node)).collect();
+    let is_released = |node: &Node| {
+        (by_policy(node) || retained_stacks.iter().any(|stack| stack.encloses(&node.stack)))
+            && Fate::from_record(run, &node.stack, &node.row).is_deleted()
+    };
+    (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
+}

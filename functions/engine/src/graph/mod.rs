@@ -20,7 +20,7 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use depends_on::may_name;
 use ebb_model::id::nesting;
@@ -387,3 +387,6 @@ impl<'a> Index<'a> {
         }
     }
 }
+
+/// Maps each resource (`stack/LogicalId`) that has to stay to the reason.
+pub type Reasons = BTreeMap<String, String>;

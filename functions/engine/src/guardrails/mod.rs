@@ -4,6 +4,7 @@
 
 mod denied_options;
 mod denied_types;
+mod ignored_prefixes;
 mod protect_tags;
 mod protection;
 mod reach;
@@ -17,6 +18,7 @@ use denied_types::DeniedTypes;
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::id::names::{check_prefix, is_bucket_name};
 use ebb_model::id::nesting;
+use ebb_model::pull_request::Patterns;
 use ebb_model::request::MAX_STACKS;
 use ebb_model::text::glob;
 use ebb_model::{
@@ -28,8 +30,7 @@ pub(crate) use protect_tags::ProtectTags;
 pub use protection::Protection;
 use self_protection::SelfProtection;
 
-use crate::neighbours::prefixes::IgnoredPrefixes;
-use crate::previews::Patterns;
+pub use self::ignored_prefixes::IgnoredPrefixes;
 
 /// The tag that always protects, whatever the parameter `ProtectTag` adds.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";

@@ -4,19 +4,14 @@
 //! nothing for two weeks, so only its patterns show today that it will fail.
 
 use ebb_model::text::glob;
-use ebb_model::{Refusal, Result, root_of};
+use ebb_model::{Options, Refusal, Result, root_of};
 
 use super::{Guardrails, refused, shown};
-use crate::sweep::Sweep;
 
 impl Guardrails {
     /// Refuses a sweep if `DenyStacks`, `AllowStacks` or `AllowDeleteRetained` would refuse each of its stacks, whichever exist.
-    pub fn check_reach(&self, sweep: &Sweep) -> Result<()> {
-        let mut patterns = Vec::new();
-        for location in &sweep.locations {
-            let named = Vec::from_iter(location.select.stacks.iter().chain(&location.select.names).map(String::as_str));
-            patterns.extend(if named.is_empty() { vec!["*"] } else { named });
-        }
+    /// `patterns` are those of the names that it can choose.
+    pub fn check_reach(&self, mut patterns: Vec<&str>, options: &Options) -> Result<()> {
         patterns.sort_unstable();
         patterns.dedup();
         let stacks = format!("no stack that matches {}", shown(&patterns.join(" or ")));
@@ -28,8 +23,7 @@ impl Guardrails {
         if patterns.is_empty() {
             return Err(refused(Refusal::AllowStacks, &format!("{stacks} may be torn down")));
         }
-        if sweep.options.delete_retained && !patterns.iter().any(|pattern| self.may_name(&self.delete_retained_patterns, pattern))
-        {
+        if options.delete_retained && !patterns.iter().any(|pattern| self.may_name(&self.delete_retained_patterns, pattern)) {
             return Err(refused(Refusal::AllowDeleteRetained, &format!("a request may set `deleteRetained` for {stacks}")));
         }
         Ok(())
@@ -53,7 +47,7 @@ mod tests {
 
     use super::super::tests::guardrails;
     use super::*;
-    use crate::sweep::SweepRequest;
+    use crate::sweep::{Sweep, SweepRequest};
 
     #[test]
     fn a_sweep_is_refused_only_if_none_of_its_names_can_pass() {
@@ -78,7 +72,11 @@ mod tests {
                 json!({"name": "n", "confirm": "n", "select": select, "deleteData": true, "deleteRetained": deletes_retained});
             let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:n";
             let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), execution, 1, "cdkd").unwrap();
-            let refusal = guardrails(variables).unwrap().check_reach(&sweep).err().and_then(|error| error.refusal);
+            let refusal = guardrails(variables)
+                .unwrap()
+                .check_reach(sweep.name_patterns(), &sweep.options)
+                .err()
+                .and_then(|error| error.refusal);
             assert_eq!(refusal, expected, "{variables:?} {input}");
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::text;
 
-use super::Behind;
+use crate::stored::record::Behind;
 use crate::{RunRecord, Status};
 
 /// Returns the blockers that are still in AWS after the run. Each is listed once, also if it blocks several resources, as a load

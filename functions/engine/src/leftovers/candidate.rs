@@ -1,53 +1,12 @@
-//! Defines what a run remembers of a [candidate](ebb_model::cdkd::history): IDs, the answer of AWS, and what stays with it. The
-//! run remembers no property.
+//! Says how a run asks AWS about a [candidate](ebb_model::cdkd::history), and what it does with the answer.
 
-use std::collections::BTreeSet;
+use ebb_model::cdkd::history::LastSeen;
+use ebb_model::{Millis, ResourceId, Row, Run, text};
 
-use ebb_model::cdkd::history::{LastSeen, Period, RecordAt};
-use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
-use ebb_model::json::is_default;
-use ebb_model::{Millis, ProvisionedBy, Resource, ResourceId, Row, Run, text};
-use serde::{Deserialize, Serialize};
-
-use super::{Entry, Facts, Kind, ResourceAddress, UniqueId};
-use crate::marks::holder::OtherCopies;
-use crate::record::Existence;
+use crate::stored::list::{Entry, Kind};
+use crate::stored::record::{Candidate, Existence, OtherCopies, ResourceAddress};
+use crate::task::Probe;
 use crate::{Fate, Node, Retention, RunRecord};
-
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase", default)]
-pub struct Candidate {
-    /// The `stack/LogicalId` that the candidate had. A resource of the state and other candidates can have the same.
-    pub id: String,
-    #[serde(rename = "type")]
-    pub resource_type: String,
-    /// The ID in AWS, which is empty if the create has only begun.
-    pub physical_id: String,
-    /// Tells a person why the candidate is left.
-    pub why: String,
-    /// Says where the candidate's record is. `None` if Ebb has only its ID.
-    pub record_at: Option<RecordAt>,
-    /// Holds the facts for the candidate's entry. Their `needs` are the keys that may encrypt it.
-    pub facts: Facts,
-    /// These resources of the run (`stack/LogicalId`) stay if the candidate exists.
-    pub holds: BTreeSet<String>,
-    /// Says whether the candidate exists, according to AWS. `None` if Ebb cannot ask AWS.
-    pub existence: Option<Existence>,
-    /// Says whether AWS has snapshots or backups of data that is gone.
-    pub copies: Option<OtherCopies>,
-    /// Says whether cdkd has probably deleted the candidate, and it has no data. Then Ebb lists it only if AWS says that it
-    /// exists.
-    pub needs_a_yes: bool,
-    /// Says whether no one can have meant to rescue the candidate: it is a log group that a deployment has removed or replaced,
-    /// or a key or a log group that a failed deployment has created and rolled back.
-    #[serde(rename = "isRetainedLogGroup")]
-    pub is_like_retained: bool,
-    /// Says when the deployment ran that has rolled this log group back. It has created the group only if AWS dates the group
-    /// within this time.
-    pub rolled_back_in: Option<Period>,
-}
 
 /// Says what a run does about a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,59 +17,6 @@ pub enum Treatment {
     /// No answer of AWS could ever end the candidate's entry, so only the report names it.
     Reported,
     Forgotten,
-}
-
-/// Holds what a worker needs to ask AWS about a resource that no state records.
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct Probe {
-    physical_id: String,
-    by_cloud_control: bool,
-    unique_id: Option<UniqueId>,
-    /// A resource with this name that AWS has created later is another one. 0 if that is unknown.
-    pub created_before: Millis,
-    /// The last characters of the IDs of its keys. Whole IDs of many keys would not fit into a wave.
-    key_endings: BTreeSet<String>,
-    asks_for_date: bool,
-}
-
-/// Returns the last six characters of a key's ID or ARN.
-fn ending(key: &str) -> &str {
-    key.get(key.len().saturating_sub(6)..).unwrap_or(key)
-}
-
-impl Probe {
-    fn new(physical_id: &str, facts: &Facts) -> Probe {
-        let known = facts.identifier.clone().unwrap_or_default();
-        Probe {
-            physical_id: physical_id.to_owned(),
-            by_cloud_control: known.by_cloud_control,
-            unique_id: known.unique_id,
-            created_before: known.created_before,
-            key_endings: facts.needs.iter().map(|key| ending(key).to_owned()).collect(),
-            asks_for_date: false,
-        }
-    }
-
-    /// Returns the resource with which to ask AWS for the date of its creation, if the planner needs that date. A provider dates
-    /// a log group with one of AWS's names only as a leftover.
-    pub fn to_date(&self, resource: &Resource) -> Option<Resource> {
-        let remnant = Remnant::leftover(&resource.logical_id, self.created_before, Proof::NotNeeded);
-        self.asks_for_date.then(|| Resource { remnant: Some(remnant), ..resource.clone() })
-    }
-
-    /// Says whether the key with this ARN may have encrypted the resource.
-    pub fn may_have_had(&self, key: &str) -> bool {
-        self.key_endings.contains(ending(key))
-    }
-
-    pub fn row(&self, logical_id: &str, resource_type: &str) -> Row {
-        let mut row = bare_row(logical_id, resource_type, &self.physical_id);
-        row.provisioned_by = if self.by_cloud_control { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk };
-        row.attributes.extend(self.unique_id.clone().map(|id| (id.attribute, id.value.into())));
-        row
-    }
 }
 
 impl Candidate {
@@ -157,7 +63,7 @@ impl Candidate {
     }
 
     pub(crate) fn probe(&self) -> Probe {
-        Probe { asks_for_date: self.rolled_back_in.is_some(), ..Probe::new(&self.physical_id, &self.facts) }
+        Probe::new(&self.physical_id, &self.facts).with_date(self.rolled_back_in.is_some())
     }
 
     /// Returns the candidate as a retained resource, with its whole `record` if the caller has that.

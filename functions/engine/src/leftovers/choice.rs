@@ -11,19 +11,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::cdkd::keys::needed_key;
+use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::state::RetainedFile;
 use ebb_model::time::words;
 use ebb_model::{Code, RequestOption, Run, StackRef};
 
 use super::parts;
 use crate::guardrails::self_protection::SelfProtection;
-use crate::leftovers::{Entry, Kind, LeftBy, LeftoversOfRun, List, Lives, ONLY_IF_CONFIRMED, WhyEntryStays};
+use crate::leftovers::{Lives, ONLY_IF_CONFIRMED, WhyEntryStays};
 use crate::marks::Marked;
-use crate::marks::holder::{Gone, Holder, outlasts_other_stacks};
-use crate::record::Existence;
-use crate::record::same::{Known, Sameness};
+use crate::marks::holder::{Gone, outlasts_other_stacks};
+use crate::needs::keys_named_by;
 use crate::retention::causes::retained_elsewhere::Retainers;
-use crate::retention::needs::{key_id, keys_named_by};
+use crate::same::{Known, Sameness};
+use crate::stored::list::{Entry, Kind, LeftBy, List};
+use crate::stored::mark::Holder;
+use crate::stored::record::{Existence, LeftoversOfRun};
 use crate::{Guardrails, RunRecord, Status};
 
 /// cdkd notes `keptAt` a moment after Ebb has noted the time of an entry.

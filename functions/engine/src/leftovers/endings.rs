@@ -8,9 +8,10 @@
 
 use ebb_model::Run;
 use ebb_model::id::nesting;
+use ebb_model::log_groups::LOG_GROUP;
 
-use super::{Entry, Kind, LOG_GROUP, LeftBy};
 use crate::log_groups::named::{LogTie, NamedLogs};
+use crate::stored::list::{Entry, Kind, LeftBy};
 
 impl Entry {
     /// Says whether the leftover is the DNS record that a deleted certificate has left. ACM begins its name with an underscore.

@@ -1,95 +1,24 @@
-//! Defines the entry for one thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
+//! Says what an entry of a list stands for, and merges it with a later entry for the same resource.
 
 use std::collections::BTreeSet;
 
+use ebb_model::Millis;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::unique_id::differ;
-use ebb_model::request::label::Named;
-use ebb_model::{Millis, text};
-use serde::{Deserialize, Serialize};
+use ebb_model::log_groups::LOG_GROUP;
 
-use super::{Facts, LOG_GROUP, LeftBy, Notes, SavedRow, Undeployed};
-use crate::marks::holder::{Holder, HolderKind};
-use crate::record::same::{Known, Sameness, main_type};
+use crate::same::{Known, Sameness, main_type};
+use crate::stored::list::{Entry, Facts, Kind, LeftBy, Undeployed};
+use crate::stored::mark::{Holder, HolderKind};
 
 const DAY: Millis = 86_400_000;
 /// AWS deletes a key at the latest after this time.
 const LONGEST_WAITING_PERIOD: Millis = 30 * DAY;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub enum Kind {
-    /// A resource that its policy, the request or other data retains.
-    Retained,
-    /// A resource that a deleted state listed and the run had no order to delete.
-    Orphan,
-    FinalSnapshot,
-    /// Backups that AWS retains of a deleted resource. The entry has the ID of that resource.
-    Backups,
-    /// A KMS key in its waiting period.
-    PendingDeletion,
-    /// A log group that AWS makes for a deleted resource.
-    LogGroup,
-}
-
-#[serde_with::skip_serializing_none]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct Entry {
-    pub kind: Kind,
-    /// Has the `stack/LogicalId` of the resource, or of the deleted resource that it belonged to.
-    pub id: String,
-    /// Has the type of the resource. For a snapshot or backups, that is the type of the deleted resource.
-    #[serde(rename = "type")]
-    pub resource_type: String,
-    /// The ID or name of what is left. Empty if the state had none.
-    pub physical_id: String,
-    /// Says why the resource is left. `None` for a resource that 0.1.0 retained.
-    pub cause: Option<LeftBy>,
-    #[serde(flatten)]
-    pub facts: Facts,
-    /// Tells a person why the resource is left.
-    pub why: String,
-    /// Says whether Ebb only expects the resource to exist, such as the log group of a function that may never have run.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub unverified: bool,
-    /// Leads to the resource's page in the AWS console, if Ebb knows one.
-    pub link: Option<String>,
-    /// The value of the stack's tag `owner`.
-    pub owner: Option<String>,
-    pub left_at: Millis,
-    /// Names the run that left the resource.
-    pub run_id: String,
-    /// A dismissed entry is hidden. It stays in the list until its resource is gone, because what it needs must still stay.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub dismissed: bool,
-    /// Says whether a mark tells other stacks and lives of the dismissal. Earlier releases wrote none.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_dismissal_mark: bool,
-    /// Says where the resource's row is saved. `None` if no state had one, or if an earlier release has listed the resource.
-    pub saved_row: Option<SavedRow>,
-    #[serde(flatten)]
-    pub notes: Notes,
-}
-
 impl Entry {
-    /// Returns a digest that tells this entry from all others of its list, also from one for the same resource that a later run
-    /// has left again.
-    pub fn key(&self) -> String {
-        let parts = format!("{}\n{:?}\n{}\n{}", self.run_id, self.kind, self.id, self.physical_id);
-        text::digest(parts.as_bytes()).chars().take(16).collect()
-    }
-
-    /// Returns the names that lists print and flags take.
-    pub fn named(&self) -> Named<'_> {
-        Named { id: &self.id, construct_path: self.facts.construct_path.as_deref(), name_in_aws: Some(&self.physical_id) }
-    }
-
     /// Says whether people still need to see the entry: no one has dismissed it, and it is no key whose waiting period is over.
     pub fn is_open(&self, now: Millis) -> bool {
         let is_over = self.kind == Kind::PendingDeletion && now > self.left_at.saturating_add(LONGEST_WAITING_PERIOD);
@@ -235,11 +164,6 @@ impl Entry {
             self.facts.usual_cause = Some(self.cause.unwrap_or(LeftBy::Unknown));
         }
         (self.cause, self.why) = (Some(LeftBy::RetainResources), crate::Retention::Request.message());
-    }
-
-    /// Says whether the leftover is a snapshot or backups of a deleted resource.
-    pub fn is_copy(&self) -> bool {
-        matches!(self.kind, Kind::FinalSnapshot | Kind::Backups)
     }
 
     fn has_address(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {

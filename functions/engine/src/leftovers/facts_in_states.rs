@@ -5,15 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_catalog::{Method, is_kms_key};
 use ebb_model::cdkd::identity;
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
+use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::state::{Proof, bare_row};
 use ebb_model::provider::snapshot;
 use ebb_model::{Code, Millis, ProvisionedBy, Row, is_masked, text};
 use serde_json::Map;
 
 use super::parts::wholes;
-use crate::leftovers::{Facts, Identifier, LeftBy, UniqueId};
+use crate::needs::{Cause, HowItStays, Links, Survivor, aliases, keys_named_by, own_keys, walk};
 use crate::references::IdentifierIndex;
-use crate::retention::needs::{Cause, HowItStays, Links, Survivor, aliases, key_id, keys_named_by, own_keys, walk};
+use crate::stored::list::{Facts, Identifier, LeftBy, UniqueId};
 use crate::{Fate, Graph, Node, RunRecord};
 
 /// Notes the facts of each retained resource, and of each that can leave a snapshot or backups. A neighbour can retain more

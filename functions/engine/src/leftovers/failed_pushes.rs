@@ -7,9 +7,9 @@
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::cdkd::id_case::is_same_id;
 
-use super::{Entry, Kind, List, Undeployed};
 use crate::older_cdkd::adoption::ADOPTED;
-use crate::record::same::main_type;
+use crate::same::main_type;
+use crate::stored::list::{Entry, Kind, List, Undeployed};
 
 impl List {
     /// Restarts the time to undo of each entry whose name this create has asked for, and of all that its teardown has retained with

@@ -6,9 +6,9 @@ use ebb_model::cdkd::state::{Origin, sets_name};
 use ebb_model::id::nesting;
 use ebb_model::{ResourceId, Row, StateDoc, text};
 
-use super::Entry;
 use crate::RunRecord;
 use crate::older_cdkd::adoption;
+use crate::stored::list::Entry;
 
 /// Several resources of these types can have the same name.
 const LABELS: [&str; 3] = ["AWS::Cognito::UserPool", "AWS::Cognito::IdentityPool", "AWS::Route53::HostedZone"];

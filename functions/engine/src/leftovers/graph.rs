@@ -3,8 +3,9 @@
 use ebb_model::{Result, Run};
 
 use crate::Graph;
-use crate::leftovers::{LeftoversOfRun, Lives};
-use crate::retention::needs::{Link, Links};
+use crate::leftovers::Lives;
+use crate::needs::{Link, Links};
+use crate::stored::record::LeftoversOfRun;
 
 /// Builds a graph that has the entries as resources of the run's stack, each with its saved row. The nodes are in the order of
 /// the entries.

@@ -1,55 +1,19 @@
-//! Defines the list of what the teardowns of one stack have left: the object `ebb/leftovers/{prefix}/{stack}/{region}.json`.
+//! Changes a list of leftovers: for what a run has left or deleted, and for a person's choices.
 
 use std::collections::BTreeSet;
 
 use ebb_model::Millis;
-use serde::{Deserialize, Serialize};
 
-use super::{Entry, Kind, LeftBy, Update};
+use super::Update;
+use crate::stored::list::{Entry, Kind, LeftBy, List};
 
-pub(crate) const LIST_VERSION: u64 = 8;
 /// After this time no call of an entry's run can come any more, which would add it again.
 const RUN_IS_OVER: Millis = 7 * 86_400_000;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct List {
-    version: u64,
-    pub entries: Vec<Entry>,
-    /// Lists the log groups that a deleted resource had retained, while its stack is only torn down in part. The state does not
-    /// record that resource any more, but `deleteLogs` still leaves the groups. They are no entries, so no one can dismiss them.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub retained_logs: BTreeSet<String>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ListError {
-    #[error("it is not a list of leftovers: repair or delete the object")]
-    Unreadable,
-    #[error("it has version {0}, and this version of Ebb knows up to {LIST_VERSION}: upgrade Ebb")]
-    Newer(u64),
-}
-
-impl Default for List {
-    fn default() -> Self {
-        List { version: LIST_VERSION, entries: Vec::new(), retained_logs: BTreeSet::new() }
-    }
-}
 
 impl List {
     /// Says whether an entry needs attention, as far as the list tells.
     pub fn may_call(&self) -> bool {
         self.entries.iter().any(|entry| entry.stuck().is_some())
-    }
-
-    /// Returns the list with the version number that this release writes.
-    pub fn in_todays_version(self) -> List {
-        List { version: LIST_VERSION, ..self }
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.entries.is_empty() && self.retained_logs.is_empty()
     }
 
     /// Returns the entries that people still need to see.

@@ -11,8 +11,9 @@ use ebb_model::log_groups::written_by;
 use ebb_model::request::MadeWithin;
 use ebb_model::{Code, Millis, Run};
 
+use super::WhyEntryStays;
 use super::choice::ChosenLeftovers;
-use super::{Entry, Kind, LeftBy, WhyEntryStays};
+use crate::stored::list::{Entry, Kind, LeftBy};
 use crate::{Graph, Node, ResourceRecord, RunRecord};
 
 const NO_PROOF: &str = "Ebb cannot prove that it is the preview's";

@@ -6,13 +6,12 @@
 //! makes its [`choice`] among the entries, and builds its graph from the saved rows. That graph knows that the table needs the key,
 //! as the first one did.
 
-pub mod all_lists;
 mod blockers;
 mod candidate;
 pub mod choice;
+mod earlier_entries;
 mod endings;
 mod entry;
-mod facts;
 pub mod facts_in_states;
 mod failed_pushes;
 pub(crate) mod fixed_names;
@@ -35,24 +34,14 @@ mod update;
 #[cfg(test)]
 mod tests;
 
-pub use candidate::{Candidate, Probe, Treatment};
-pub(crate) use ebb_model::log_groups::LogContents;
-pub use ebb_model::log_groups::{LOG_GROUP, LogOwner};
-pub use entry::{Entry, Kind};
-pub use facts::{Facts, Identifier, LeftBy};
-pub(crate) use facts::{Undeployed, UniqueId};
+pub use candidate::Treatment;
 pub use fixed_names::{WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning};
 pub use link::is_console_link;
-pub(crate) use list::LIST_VERSION;
-pub use list::{List, ListError};
-pub use listed::{LeftoversOfRun, Whole};
+pub use lives::Lives;
 pub(crate) use lives::orphan_key;
-pub use lives::{Life, Lives, SavedRow};
 pub use made_within::note_made;
-pub use notes::{Notes, RefusedByAws, Stuck};
 pub(crate) use row::{ONLY_IF_CONFIRMED, waiting_period};
 pub use row::{WhyEntryStays, why_key_waits};
 pub(crate) use tally::counted;
 pub use tally::{Sort, Tally, noun};
-pub use traces::{Behind, ResourceAddress, Traces};
 pub use update::Update;

@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 use ebb_model::cause::reason::WayOut;
 use ebb_model::{Code, Preflight, RequestOption, text};
 
-use super::{Entry, LeftBy, Notes, RefusedByAws, Stuck};
-use crate::record::Existence;
+use crate::stored::list::{Entry, LeftBy, Notes, RefusedByAws, Stuck};
+use crate::stored::record::Existence;
 use crate::{ResourceRecord, RunRecord};
 
 const CONFIRM: &str = RequestOption::ConfirmResources.field();

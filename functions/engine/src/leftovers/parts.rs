@@ -7,8 +7,10 @@ use ebb_model::Run;
 use ebb_model::cdkd::identity::identities;
 
 use crate::Node;
-use crate::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives, Whole};
-use crate::retention::needs::{Link, Links};
+use crate::leftovers::Lives;
+use crate::needs::{Link, Links};
+use crate::stored::list::{Entry, Kind, List};
+use crate::stored::record::{LeftoversOfRun, Whole};
 
 /// Maps each part `among` the nodes to the resource that it configures, or with which AWS deletes it, and to the link between
 /// them.

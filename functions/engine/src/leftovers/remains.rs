@@ -10,7 +10,8 @@ use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::{Code, Millis, Options, Run};
 use serde::{Deserialize, Serialize};
 
-use super::{Entry, Kind, List, Sort};
+use super::Sort;
+use crate::stored::list::{Entry, Kind, List};
 
 /// Says why a leftover of a preview is still there. What needs a person comes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

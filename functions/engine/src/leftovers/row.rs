@@ -9,8 +9,9 @@ use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
 use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, text};
 use serde_json::{Map, Value, json};
 
-use super::{Entry, Kind, LeftBy, Lives, SavedRow};
+use super::Lives;
 use crate::graph::fate::spared_by_type;
+use crate::stored::list::{Entry, Kind, LeftBy, SavedRow};
 
 /// A function can still write logs for some minutes after its delete, and AWS then makes the group.
 const LATE_LOGS: Millis = 10 * 60_000;

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use ebb_model::cdkd::kms::key_id;
 use ebb_model::{StateDoc, text};
 use serde_json::Value;
 
-use crate::leftovers::{Life, orphan_key};
-use crate::marks::holder::{Holder, HolderKind};
-use crate::retention::needs::{aliases, key_id, keys_named_by, why_copy_stays};
+use crate::leftovers::orphan_key;
+use crate::needs::{aliases, keys_named_by, why_copy_stays};
+use crate::stored::mark::{Holder, HolderKind};
+use crate::stored::saved_rows::Life;
 use crate::{Graph, Node, RunRecord};
 
 /// Returns the rows that the run has not saved yet: of what it retains, of what leaves a snapshot or backups, and of the orphans.

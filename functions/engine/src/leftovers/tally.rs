@@ -2,11 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::text;
 use serde::{Deserialize, Serialize};
 
-use super::{Entry, Kind, LOG_GROUP, Update};
+use super::Update;
 use crate::RunRecord;
+use crate::stored::list::{Entry, Kind};
+use crate::stored::record::Counts;
 
 const LOGS: &str = "log group";
 const OTHER: &str = "other resource";
@@ -150,6 +153,14 @@ pub(crate) fn counted(n: usize, noun: &str) -> String {
         Some(stem) => format!("{n} {stem}ries"),
         None if noun.ends_with(['s', 'x']) => format!("{n} {noun}es"),
         None => format!("{n} {noun}s"),
+    }
+}
+
+impl Counts {
+    /// Says whether a run for leftovers that has succeeded counts no resource, or has deleted none and leaves nothing in AWS.
+    /// Such a run also retains entries that stand for nothing, such as a dismissed create.
+    pub fn had_nothing_to_delete(&self, still_in_aws: &Tally) -> bool {
+        *self == Counts::default() || (self.deleted == 0 && still_in_aws.is_empty())
     }
 }
 

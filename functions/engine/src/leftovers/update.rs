@@ -8,22 +8,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::history::TriedCreate;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::provider::progress::FinalSnapshot;
 use ebb_model::time::duration::DAY;
 use ebb_model::{Code, Preflight, text};
 
 use super::link::{resource_link, snapshot_link};
-use super::notes::{Notes, UseChange};
+use super::notes::UseChange;
 use super::outcome::Outcome;
-use super::traces::ResourceAddress;
-use super::{
-    Behind, Candidate, Entry, Facts, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, Undeployed, blockers, orphan_key,
-};
+use super::{Treatment, blockers, orphan_key};
 use crate::log_groups::left;
 use crate::log_groups::left::LeftLog;
-use crate::log_groups::made_by_aws::WhyLogsStay;
-use crate::record::Existence;
-use crate::record::key_use::KeyUse;
+use crate::stored::list::{Entry, Facts, Kind, LeftBy, Notes, SavedRow, Stuck, Undeployed};
+use crate::stored::record::{Behind, Candidate, Existence, KeyUse, ResourceAddress, WhyLogsStay};
 use crate::{ResourceRecord, RunRecord, Status};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

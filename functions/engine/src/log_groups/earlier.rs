@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 
 use ebb_model::Row;
 use ebb_model::cdkd::history::Unrecorded;
-use ebb_model::log_groups::{LOG_RETENTION, written_by};
+use ebb_model::log_groups::{LOG_GROUP, LOG_RETENTION, written_by};
 
-use super::made_by_aws::{LogGroup, WhyLogsStay};
 use super::named::names_of;
 use crate::Node;
-use crate::leftovers::LOG_GROUP;
+use crate::stored::record::{LogGroup, WhyLogsStay};
 
 /// The names of the log groups that a resource is, retains or writes to.
 pub fn log_groups_of(row: &Row) -> Vec<String> {

@@ -1,7 +1,10 @@
 //! Which log groups a run lists as leftovers, and why.
 
-use super::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
-use crate::leftovers::{LeftBy, LogContents};
+use ebb_model::log_groups::LogContents;
+
+use super::made_by_aws::LogFate;
+use crate::stored::list::LeftBy;
+use crate::stored::record::{LogGroup, WhyLogsStay};
 use crate::{RunRecord, Status};
 
 pub(crate) struct LeftLog<'a> {

@@ -4,10 +4,9 @@
 //! the group's mark. So an ordinary preview writes no such mark.
 
 use ebb_model::cdkd::state::bare_row;
-use ebb_model::log_groups::{LogContents, contents_by_name};
+use ebb_model::log_groups::{LOG_GROUP, LogContents, contents_by_name};
 
-use super::made_by_aws::WhyLogsStay;
-use crate::leftovers::LOG_GROUP;
+use crate::stored::record::WhyLogsStay;
 use crate::{Graph, Node, ResourceRecord, RunRecord};
 
 /// The stacks after which cdkd may have named the writer of this group.

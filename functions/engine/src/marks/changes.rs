@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Code, Run, StackKey};
 
-use super::holder::{Holder, Mark};
 use super::paths::MarkPaths;
 use super::{choices, key_marks, key_of, own_key_mark};
-use crate::leftovers::Entry;
-use crate::retention::needs::{data_holders, keys_of_deleted_databases, secrets_of_deleted_databases};
+use crate::marks::key_holders::data_holders;
+use crate::needs::{keys_of_deleted_databases, secrets_of_deleted_databases};
+use crate::stored::list::Entry;
+use crate::stored::mark::{Holder, Mark};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status};
 
 /// The entries of the marks that the store has read, by their paths.

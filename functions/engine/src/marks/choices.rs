@@ -8,10 +8,11 @@ use ebb_catalog::parts::is_store;
 use ebb_model::id::nesting;
 use ebb_model::{RequestOption, ResourceId, Row, Run, text};
 
-use crate::marks::holder::{Chosen, Holder, HolderKind, Mark, Meaning};
-use crate::plan::foreseen::Offer;
-use crate::retention::causes::disposition::Reasons;
-use crate::retention::needs::EmptiedElsewhere;
+use crate::graph::Reasons;
+use crate::marks::holder::{Chosen, Meaning};
+use crate::needs::EmptiedElsewhere;
+use crate::stored::mark::{Holder, HolderKind, Mark};
+use crate::stored::record::foreseen::Offer;
 use crate::{Fate, Graph, Node, Retention, RunRecord, Status};
 
 /// Says whether the entry `holder` is a choice that retains the resource `row`, whatever its policy says.

@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::Result;
 
-use crate::marks::holder::{Holder, HolderKind};
-use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{Cause, Ending, HowItStays, Links, Survivor, walk, why_copy_stays};
+use crate::needs::{Cause, Ending, HowItStays, Links, Survivor, walk, why_copy_stays};
+use crate::same::{Known, Sameness};
+use crate::stored::mark::{Holder, HolderKind};
 use crate::{Graph, Node, RunRecord};
 
 /// Says that `holder` needs the resource `id` (`stack/LogicalId`), according to the mark `path`.

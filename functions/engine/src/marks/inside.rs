@@ -11,10 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_catalog::Method;
 use ebb_model::cdkd::kms::is_data;
 
-use crate::leftovers::Kind;
-use crate::marks::holder::{Holder, HolderKind};
-use crate::neighbours::Outside;
-use crate::retention::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, steps};
+use crate::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, all_survivors, steps};
+use crate::stored::list::Kind;
+use crate::stored::mark::{Holder, HolderKind};
 use crate::{Graph, Node, RunRecord};
 
 /// Returns the retained resources of the run that other retained ones need, each with an entry for its mark.
@@ -28,7 +27,7 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
     // For the marked resource and the one that needs it: whether the first stays in its state.
     let mut needs: BTreeMap<(usize, usize), bool> = BTreeMap::new();
     let mut if_dismissed: BTreeSet<(usize, usize)> = BTreeSet::new();
-    for survivor in Outside::survivors(record, nodes, &links) {
+    for survivor in all_survivors(record, nodes, &links) {
         let by = &nodes[survivor.node];
         // An adoption writes marks of its own.
         if !is_left_in_aws(by) || listed.adopted.contains(&by.id) {

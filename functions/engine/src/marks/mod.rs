@@ -7,9 +7,11 @@
 
 pub mod changes;
 pub mod choices;
+pub mod confirmed;
 pub mod holder;
 mod in_teardown;
 mod inside;
+pub mod key_holders;
 mod overridden;
 pub mod paths;
 mod spared;
@@ -20,16 +22,17 @@ use ebb_model::cdkd::identity::{Hash, hash};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::cdkd::kms::{key_id, key_texts};
 use ebb_model::{ResourceId, Row, Run, StateDoc};
-use holder::{Gone, Holder};
+use holder::Gone;
 pub use in_teardown::{MarkedNeed, graph_with_holders};
 pub(crate) use in_teardown::{OwnHolders, reaches, retain, retain_for_holders, retain_for_marks};
 pub use inside::needs_inside;
 pub use overridden::{note_overridden_choices, warn_of_overridden};
 pub use spared::{FoundMark, MarkedLogs, Spared};
 
-use crate::leftovers::Entry;
+use crate::needs::own_keys;
 use crate::references::hash_of;
-use crate::retention::needs::own_keys;
+use crate::stored::list::Entry;
+use crate::stored::mark::Holder;
 use crate::{Fate, Graph, Node, Retention};
 
 const ALIAS: &str = "AWS::KMS::Alias";

@@ -9,9 +9,10 @@ use ebb_model::text;
 
 use super::in_teardown::is_needed_by_copies;
 use super::{Marked, OwnHolders};
-use crate::marks::holder::{Gone, Holder, HolderKind};
-use crate::plan::foreseen::Effect;
-use crate::retention::needs::why_copy_stays;
+use crate::marks::holder::Gone;
+use crate::needs::why_copy_stays;
+use crate::stored::mark::{Holder, HolderKind};
+use crate::stored::record::foreseen::Effect;
 use crate::{Graph, Node, ResourceRecord, RunRecord};
 
 /// A warning names at most this many needs.

@@ -5,8 +5,9 @@ use ebb_model::cdkd::id_case::folded;
 use ebb_model::cdkd::keys::retained_mark;
 use ebb_model::{Run, StackKey, root_of};
 
-use crate::leftovers::Entry;
-use crate::{Node, migrate};
+use crate::Node;
+use crate::stored::list::Entry;
+use crate::stored::mark::spellings_in_marks;
 
 /// The paths of the marks for the stacks of one prefix and region.
 #[derive(Clone, Copy)]
@@ -31,7 +32,7 @@ impl<'a> MarkPaths<'a> {
 
     /// Returns all paths under which a mark of the resource can be: today's first, and then that of version 1 if it differs.
     pub fn all_for(self, node: &Node) -> Vec<String> {
-        let mut keys = Vec::from(migrate::spellings_in_marks().map(|spelling| self.with_spelling(node, spelling)));
+        let mut keys = Vec::from(spellings_in_marks().map(|spelling| self.with_spelling(node, spelling)));
         keys.dedup();
         keys
     }

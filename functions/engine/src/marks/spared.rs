@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use ebb_model::{RequestOption, Run, StackKey};
 
 use super::{Marked, MarkedNeed, OwnHolders, choices};
-use crate::marks::holder::{Gone, Holder, HolderKind};
-use crate::retention::causes::disposition::{Reasons, released};
+use crate::graph::Reasons;
+use crate::graph::fate::released;
+use crate::marks::holder::Gone;
+use crate::stored::mark::{Holder, HolderKind};
 use crate::{Fate, Node};
 
 /// Holds a mark that was read for one of the run's resources.

@@ -1,10 +1,9 @@
 //! Opens a mark. Version 1 has a single entry, and later versions have only added to version 2.
 
-use ebb_model::cdkd::id_case::folded;
 use ebb_model::{json, text};
 use serde::Deserialize;
 
-use crate::marks::holder::{Holder, HolderKind, MARK_VERSION, Mark, UnreadMark};
+use crate::stored::mark::{Holder, HolderKind, MARK_VERSION, Mark, UnreadMark};
 
 /// In version 1, only this text identifies an entry for `retainResources`.
 const REQUESTED: &str = "retainResources named it";
@@ -41,10 +40,4 @@ pub fn mark(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
     let mut mark = Mark::default();
     mark.holders.push(holder);
     Ok(mark)
-}
-
-/// How the key of a mark can spell a physical ID, given its resource type. Today's way comes first. Version 1 has the ID as the state
-/// spells it.
-pub fn spellings_in_marks() -> [fn(&str, &str) -> String; 2] {
-    [folded, |_, id| id.to_owned()]
 }

@@ -18,7 +18,7 @@ mod words;
 
 pub use ages::with_minutes;
 pub use leftovers::leftovers;
-pub use mark::{mark, spellings_in_marks};
+pub use mark::mark;
 pub use request::request;
 pub use run_record::run_record;
 pub use sweep::{group, selection};

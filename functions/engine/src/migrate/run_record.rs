@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use super::names::{CODES, RECORD, RECORD_ROW, RUN_ERROR, STATUSES, rename_old_fields, to_todays_value};
 use crate::RunRecord;
-use crate::leftovers::{Behind, Candidate, Facts};
-use crate::record::{Existence, RECORD_VERSION, RecordError};
+use crate::stored::list::Facts;
+use crate::stored::record::{Behind, Candidate, Existence, RECORD_VERSION, RecordError};
 
 /// How cfb42a1 ends the reason of a failure after which it switched the deletion protection on again.
 const PROTECTED_AGAIN: &str = "deletion protection is on again";

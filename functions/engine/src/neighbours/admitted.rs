@@ -15,8 +15,8 @@ use ebb_model::{Arn, Caution, Row, json, text};
 use serde_json::Value;
 
 use super::verdict::{Judge, NAMED, NeighbourVerdict, TO_RETAIN};
-use crate::retention::needs::between::Relation;
-use crate::retention::needs::{Link, Links};
+use crate::needs::between::Relation;
+use crate::needs::{Link, Links};
 use crate::{Node, RunRecord};
 
 const KINDS: [&str; 3] = ["Group", "Role", "User"];

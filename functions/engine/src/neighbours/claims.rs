@@ -16,9 +16,10 @@ use ebb_model::{Row, StateDoc};
 use foldhash::HashSet;
 
 use super::admitted::Admitted;
-use super::needs::{How, Needable, Retained, Uses};
+use super::needs::{Needable, Retained, Uses};
+use crate::needs::between::How;
 use crate::neighbours::read::Read;
-use crate::record::Exports;
+use crate::stored::record::Exports;
 use crate::{Node, StateSummary};
 
 /// What a stack and its nested stacks have and a neighbour could have, too.

@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::kms::is_data;
 use ebb_model::{Row, Run, StackKey, StateDoc};
 
-use super::needs::{How, Needable};
-use crate::marks::holder::Holder;
+use super::needs::Needable;
 use crate::marks::{key_name, key_of};
-use crate::retention::needs::keys_named_by;
+use crate::needs::between::How;
+use crate::needs::keys_named_by;
+use crate::stored::mark::Holder;
 use crate::{Graph, Node, RunRecord};
 
 /// The keys and aliases of a run (`stack/LogicalId`), each with the data of the neighbours that names it.

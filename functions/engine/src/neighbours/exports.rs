@@ -7,8 +7,8 @@ use ebb_model::cdkd::state::producer;
 use ebb_model::{Row, StateDoc, is_masked};
 use serde_json::Value;
 
-use crate::record::Exports;
 use crate::references::{IdentifierIndex, words_in};
+use crate::stored::record::Exports;
 
 /// The values that a resource writes for another region, and that region.
 pub(super) fn written_by(row: &Row) -> Option<(&Value, &str)> {

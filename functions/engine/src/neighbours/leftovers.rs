@@ -6,10 +6,10 @@ use ebb_model::request::short_id;
 use ebb_model::{ResourceId, Run, text};
 
 use super::verdict::Judge;
-use super::{How, Need, Neighbour, NeighbourVerdict, Seen};
+use super::{Need, Neighbour, NeighbourVerdict, Seen};
 use crate::Node;
-use crate::record::Exports;
-use crate::retention::needs::between::Consequence;
+use crate::needs::between::{Consequence, How};
+use crate::stored::record::Exports;
 
 /// How many entries get a warning of their own.
 const NAMED: usize = 12;

@@ -13,8 +13,8 @@ use ebb_model::cdkd::state::bare_row;
 use serde_json::Value;
 
 use crate::Node;
+use crate::needs::{ATTACHMENT, Links, SECRET};
 use crate::references::{IdentifierIndex, Reference, Sense};
-use crate::retention::needs::{ATTACHMENT, Links, SECRET};
 
 /// The secrets of other stacks that are attached to the databases of a run. For a secret of the run itself, the table of what
 /// stays has the answer.

@@ -5,6 +5,7 @@
 //! the table `Orders`. [`judge`] says what follows: the table is retained.
 
 mod admitted;
+pub mod all_lists;
 mod claims;
 mod data_keys;
 mod exports;
@@ -28,7 +29,7 @@ pub use claims::{Claims, Overlap, reads_by_use};
 pub use data_keys::{DataKeys, NeighbourData};
 pub use leftovers::judge_leftovers;
 pub(crate) use needs::Needable;
-pub use needs::{How, Retained, Use, Uses, Word};
+pub use needs::{Retained, Use, Uses, Word};
 pub(crate) use other_accounts::shared_with_accounts;
 pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};

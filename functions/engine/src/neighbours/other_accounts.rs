@@ -8,8 +8,8 @@ use ebb_model::{Arn, Run, json};
 use serde_json::Value;
 
 use crate::Node;
-use crate::retention::causes::disposition::Reasons;
-use crate::retention::needs::{Link, Links, statements};
+use crate::graph::Reasons;
+use crate::needs::{Link, Links, statements};
 
 /// How the actions begin that a mere writer needs.
 const WRITES: [&str; 3] = ["abort", "getbucketacl", "put"];

@@ -14,12 +14,15 @@ use ebb_model::cdkd::kms::is_data;
 use ebb_model::cdkd::state::bare_row;
 use ebb_model::{Arn, Row};
 
-use super::needs::{How, Naming, Needable};
+use super::needs::{Naming, Needable};
+use crate::leftovers::Lives;
 use crate::leftovers::facts_in_states::words;
-use crate::leftovers::{Entry, Kind, LeftoversOfRun, List, Lives};
-use crate::marks::holder::{Holder, HolderKind};
-use crate::retention::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, follows, steps, with_all_causes};
-use crate::{Graph, Node, ResourceRecord, RunRecord, StateSummary};
+use crate::needs::between::How;
+use crate::needs::{Cause, HowItStays, Link, Links, SECRET, Survivor, all_survivors, cause_of, follows, steps};
+use crate::stored::list::{Entry, Kind, List};
+use crate::stored::mark::{Holder, HolderKind};
+use crate::stored::record::LeftoversOfRun;
+use crate::{Graph, Node, RunRecord, StateSummary};
 
 const GATEWAY_ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
 const ZONE: &str = "AWS::Route53::HostedZone";
@@ -42,7 +45,7 @@ impl<'a> Outside<'a> {
     /// Collects the run's survivors, or returns `None` if none of them may need something outside the run, as in most runs.
     pub fn from_record(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
         let (nodes, links) = (graph.nodes(), Links::from_graph(graph, &record.run.region));
-        let survivors = Outside::survivors(record, nodes, &links);
+        let survivors = all_survivors(record, nodes, &links);
         let needing =
             survivors.iter().filter(|survivor| !ebb_catalog::is_custom_resource(&nodes[survivor.node].row.resource_type));
         let words: BTreeSet<Hash> = needing.flat_map(|survivor| links.needed_outside(survivor.node)).collect();
@@ -63,16 +66,6 @@ impl<'a> Outside<'a> {
         let survivors: BTreeSet<Survivor> = parts.map(|node| Survivor { node, cause: Cause::Request }).collect();
         let words: BTreeSet<Hash> = survivors.iter().flat_map(|survivor| links.needed_outside(survivor.node)).collect();
         (!words.is_empty()).then_some(Outside { record, nodes, survivors, words, needed_types: Mutex::default() })
-    }
-
-    /// All retained resources, with each of their causes.
-    pub(crate) fn survivors(record: &RunRecord, nodes: &[Node], links: &Links<'_>) -> BTreeSet<Survivor> {
-        let cause = |node: usize| {
-            let is_copy = record.traces.listed.entries.get(&nodes[node].id).is_some_and(Entry::is_copy);
-            if is_copy { None } else { record.resources.get(&nodes[node].id).and_then(cause_of) }
-        };
-        let retained = (0..nodes.len()).filter_map(|node| Some(Survivor { node, cause: cause(node)? }));
-        with_all_causes(links, retained.collect(), |node| cause(node).is_some())
     }
 
     /// Says from the index whether a survivor may need a resource of the `other` state.
@@ -256,16 +249,5 @@ impl<'a> Outside<'a> {
             }
         }
         effects
-    }
-}
-
-/// Returns the cause for which a resource survives, or `None` unless it is retained for this stack alone. What only stays with
-/// another resource gets its cause from that one.
-fn cause_of(row: &ResourceRecord) -> Option<Cause> {
-    match Cause::from_retained_row(row)? {
-        Cause::Shared if row.shared.is_some() => None,
-        _ if row.needs_outside => Some(Cause::Neighbour),
-        Cause::Request => Some(Cause::Request),
-        _ => Some(Cause::Policy),
     }
 }

@@ -9,7 +9,7 @@ use ebb_model::{RequestOption, Result, Run, RunError, RunResult, StackKey, text}
 
 use super::needs::Word;
 use super::verdict::{Judge, JudgedUse, Seen};
-use crate::retention::needs::between::{Consequence, Relation};
+use crate::needs::between::{Consequence, Relation};
 
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;

@@ -1,27 +1,23 @@
-//! What the index stores about a state, so that checks of other stacks need not read it again. It has hashes, names, dates,
-//! lifetimes and the owner, but no other values of properties.
+//! Summarises a state for the index, and answers from that summary what a sweep asks of a stack.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::LazyLock;
 
 use ebb_model::cdkd::bucket_folder::Folder;
-use ebb_model::cdkd::deployment::Deployment;
 use ebb_model::cdkd::identity::{Hash, hash, identities};
 use ebb_model::cdkd::owner::{only_owner, owners_of};
-use ebb_model::cdkd::state::{Import, NewerSchema};
 use ebb_model::cdkd::tag_values::TagValues;
 use ebb_model::cdkd::{inline_parts, unfinished};
-use ebb_model::json::is_default;
 use ebb_model::{Millis, Row, StateDoc, text};
-use serde::{Deserialize, Serialize};
 
 use super::exports::exported_words;
 use super::notifications::Entries;
+use crate::StateSummary;
 use crate::guardrails::ProtectTags;
-use crate::guardrails::self_protection::NameStarts;
 use crate::log_groups::named::{log_hashes, log_ties};
 use crate::references::{GrantedPattern, IdentifierIndex, words_in};
+use crate::stored::summary::{NameStarts, TagSummary};
 
 /// How many of the resources that lack a tag are named.
 pub(crate) const MAX_NAMED: usize = 10;
@@ -29,77 +25,6 @@ pub(crate) const MAX_NAMED: usize = 10;
 /// A hash of the release's version. The index has it together with a hash of the source, and a release uses only its own
 /// index.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| hash([env!("CARGO_PKG_VERSION")]));
-
-/// What other stacks and sweeps need to know about a state.
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct StateSummary {
-    pub region: Option<String>,
-    /// When it was last written, according to the state.
-    pub last_modified: Option<Millis>,
-    /// What the metadata of a state that was torn down in part says. Whoever reads the object sets this.
-    pub before_teardown: Option<Deployment>,
-    pub nested: bool,
-    pub termination_protection: bool,
-    /// Whether its cdkd may be too old to record `terminationProtection`.
-    pub may_hide_protection: bool,
-    /// The index has the schema, and not whether Ebb accepts it, because the parameter can change while the state does not.
-    pub newer_schema: Option<NewerSchema>,
-    pub unknown_fields: BTreeSet<String>,
-    /// For a retained nested stack that is a stack of its own now: its earlier name.
-    pub detached_from: Option<String>,
-    /// What cdkd has not finished, as far as the state itself says so.
-    pub needs_cdkd: Option<String>,
-    /// Whether it has outputs, which other stacks may import.
-    pub has_outputs: bool,
-    #[serde_with(skip_apply)]
-    pub resources: usize,
-    /// The types of its resources.
-    pub types: BTreeSet<String>,
-    /// They tell whether it may record one of Ebb's own resources.
-    pub name_starts: NameStarts,
-    /// Hashes of the names of its resources that its outputs export.
-    pub exported: BTreeSet<Hash>,
-    /// Hashes of the names of its keys and data stores.
-    pub needable: BTreeSet<Hash>,
-    /// Strong reads of other stacks' exports.
-    pub imports: Vec<Import>,
-    /// Weak reads of other stacks' outputs.
-    pub output_reads: Vec<Import>,
-    /// How many resources need the tag with the due date.
-    #[serde_with(skip_apply)]
-    pub tagged: usize,
-    /// The first of them, if the tag may be in another state of the same stack only.
-    pub first_tagged: Vec<String>,
-    pub tags: BTreeMap<String, TagSummary>,
-    /// The value of the tag `owner`, if all resources with that tag have the same.
-    pub owner: Option<String>,
-    /// Which resources it records, also as orphans, and which folders it fills; see [`ebb_model::cdkd::identity::Identity`].
-    pub identities: Vec<Hash>,
-    /// Hashes of the words by which it may name resources of other stacks. Sorted.
-    pub uses: Vec<Hash>,
-    /// The log groups with AWS's default names that it records or uses.
-    pub log_groups: BTreeSet<Hash>,
-    /// Digests of the log groups that it records, retains or writes to.
-    pub log_ties: BTreeSet<u64>,
-}
-
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct TagSummary {
-    /// How many of the resources that need the tag with the due date have this one.
-    #[serde_with(skip_apply)]
-    pub resources: usize,
-    /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
-    pub protects: bool,
-    /// Hashes of its values, for a `ProtectTag` with a value.
-    pub plain_values: BTreeSet<Hash>,
-    pub values: TagValues,
-    /// For a tag that may choose the stack: the first resources that need it and do not have it.
-    pub lacking: Vec<String>,
-}
 
 impl StateSummary {
     /// Summarises a state for the index. `region` is the one in which its resources are.

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::request::short_id;
 use ebb_model::{Run, StackRef, root_of, text};
 
-use super::needs::How;
 use super::verdict::{Judge, Seen};
-use crate::record::Exports;
+use crate::needs::between::How;
+use crate::stored::record::Exports;
 
 /// A later variant counts more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::text;
 
-use super::{How, NeighbourVerdict, Seen};
+use super::{NeighbourVerdict, Seen};
+use crate::needs::between::How;
 
 /// Each state is `prefix/stack/region`.
 #[derive(Debug, Default)]

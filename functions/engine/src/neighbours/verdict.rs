@@ -10,13 +10,13 @@ use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
 use ebb_model::{Refusal, RequestOption, ResourceId, Result, Run, root_of, text};
 
-use super::needs::{How, Use};
+use super::needs::Use;
 use super::refusal::refuse_consumers;
 use super::{NeighbourData, Overlap};
 use crate::Node;
-use crate::record::Exports;
-use crate::retention::needs::Links;
-use crate::retention::needs::between::{Consequence, NamedResource, Other, Relation, answer};
+use crate::needs::Links;
+use crate::needs::between::{Consequence, How, NamedResource, Other, Relation, answer};
+use crate::stored::record::Exports;
 
 /// How many resources get a warning of their own.
 pub(super) const NAMED: usize = 12;

@@ -6,8 +6,9 @@ use ebb_model::cdkd::state::sets_name;
 use ebb_model::{Row, text};
 
 use crate::RunRecord;
+use crate::leftovers::Update;
 use crate::leftovers::fixed_names::{KEPT_OF_NAME, letters};
-use crate::leftovers::{Entry, Kind, LeftBy, Update};
+use crate::stored::list::{Entry, Kind, LeftBy};
 
 /// An older cdkd takes an existing resource of these types for the one that it wanted to create.
 pub(crate) const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];

@@ -10,7 +10,7 @@ use ebb_model::cdkd::history::{BUCKET, PastRun};
 use ebb_model::cdkd::state::sets_name;
 use ebb_model::{Millis, Row};
 
-use crate::retention::causes::disposition::Reasons;
+use crate::graph::Reasons;
 use crate::{Node, RunRecord};
 
 /// Holds the buckets (`stack/LogicalId`) that cdkd may have taken over.

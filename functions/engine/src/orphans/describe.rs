@@ -6,14 +6,14 @@ use ebb_catalog::parts::{is_part, is_store};
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::{LastSeen, Unrecorded};
 use ebb_model::cdkd::identity::identity_hashes;
-use ebb_model::log_groups::{LogContents, written_by};
+use ebb_model::log_groups::{LOG_GROUP, LogContents, written_by};
 use ebb_model::{Policy, Row, text};
 
 use super::unknown_keys;
 use crate::leftovers::facts_in_states::identifier;
-use crate::leftovers::{Candidate, Facts, Identifier, LOG_GROUP, List, Undeployed};
-use crate::record::Existence;
-use crate::retention::needs::{Cause, EmptiedElsewhere, HowItStays, Link, Links, Survivor, emptied_elsewhere, walk};
+use crate::needs::{Cause, EmptiedElsewhere, HowItStays, Link, Links, Survivor, emptied_elsewhere, walk};
+use crate::stored::list::{Facts, Identifier, List, Undeployed};
+use crate::stored::record::{Candidate, Existence};
 use crate::{Graph, Node, RunRecord, Status};
 
 /// Writes the candidates into the first record.

@@ -10,11 +10,14 @@ mod unknown_keys;
 use std::collections::BTreeMap;
 
 pub use describe::{describe, is_settled_in_list, is_settled_in_run};
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Caution, Row};
 
 use super::marks::{key_name, retain};
-use crate::leftovers::{Candidate, LOG_GROUP, Life, Treatment};
-use crate::marks::holder::{Holder, HolderKind, OtherCopies};
+use crate::leftovers::Treatment;
+use crate::stored::mark::{Holder, HolderKind};
+use crate::stored::record::{Candidate, OtherCopies};
+use crate::stored::saved_rows::Life;
 use crate::{Graph, RunRecord};
 
 /// The whole records of candidates, by [`Candidate::name`].

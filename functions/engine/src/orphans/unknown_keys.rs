@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 
 use ebb_model::Row;
-use ebb_model::cdkd::kms::can_encrypt;
+use ebb_model::cdkd::kms::{can_encrypt, key_id};
 use serde_json::{Map, Value};
 
-use crate::retention::needs::{aliases, key_id, keys_named_by};
+use crate::needs::{aliases, keys_named_by};
 use crate::{Graph, Node};
 
 /// The data stores of these services take no key of a customer, or have only settings in them, such as DNS records or rules.

@@ -13,9 +13,8 @@ use ebb_model::request::saving::only_saves;
 use ebb_model::{Refusal, ResourceId, Result, Run, RunError, RunResult, text};
 
 use crate::guardrails::DENIABLE;
-use crate::marks::holder::OtherCopies;
-use crate::plan::foreseen::{Beyond, Binding, Effect};
-use crate::record::RecordError;
+use crate::stored::record::foreseen::{Beyond, Binding, Effect};
+use crate::stored::record::{OtherCopies, RecordError};
 use crate::{ResourceRecord, RunRecord};
 
 /// How many excesses a refusal names.

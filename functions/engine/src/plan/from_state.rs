@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::from_aws::has_mask;
 use crate::graph::final_snapshot;
-use crate::plan::foreseen::{Effect, Foresight};
-use crate::retention::needs::{Link, Links, emptiers};
+use crate::needs::{Link, Links, emptiers};
+use crate::stored::record::foreseen::{Effect, Foresight};
 use crate::{Fate, Graph, Node, RunRecord};
 
 /// With this tag, CDK's `autoDeleteObjects` and `autoDeleteImages` let a handler empty the container.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_model::cdkd::bucket_folder::DEPLOYMENT;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::provider::blockers::{Action, Finding};
 use ebb_model::request::short_id;
 use ebb_model::text::count;
@@ -11,9 +12,11 @@ use ebb_model::time::words::duration;
 use ebb_model::{RequestOption, Run, text};
 
 use super::{Affected, EffectGroup, EffectKind, interfaces};
-use crate::leftovers::{Kind, LOG_GROUP, Update, waiting_period};
-use crate::log_groups::made_by_aws::{LogFate, LogGroup};
-use crate::plan::foreseen::{Effect, Offer};
+use crate::leftovers::{Update, waiting_period};
+use crate::log_groups::made_by_aws::LogFate;
+use crate::stored::list::Kind;
+use crate::stored::record::LogGroup;
+use crate::stored::record::foreseen::{Effect, Offer};
 use crate::{Graph, ResourceRecord, RunRecord, waves};
 
 /// The longest reason, in bytes.
@@ -111,7 +114,7 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
             entries.push((EffectKind::Retained, retained(record, id, row)));
         } else if record.has_found_gone(row) {
             let mut ended = affected(record, id);
-            if let Some(why) = record.traces.listed.entries.get(id).and_then(crate::leftovers::Entry::why_left_for_others) {
+            if let Some(why) = record.traces.listed.entries.get(id).and_then(crate::stored::list::Entry::why_left_for_others) {
                 ended = because(ended, why);
             }
             entries.push((EffectKind::Gone, ended));

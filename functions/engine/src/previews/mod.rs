@@ -5,7 +5,6 @@
 //!
 //! | file | what it has |
 //! | --- | --- |
-//! | `patterns` | to which pull requests a stack belongs |
 //! | `preview` | what Ebb knows about the stacks of one preview |
 //! | `rules` | whether a preview is due, or why it stays |
 //! | `dates` | which deployments fit a closed pull request, and when its grace ends |
@@ -14,13 +13,11 @@
 
 pub mod closed;
 mod dates;
-mod patterns;
 mod preview;
 pub mod records;
 mod rules;
 #[cfg(test)]
 mod tests;
 
-pub use patterns::Patterns;
 pub use preview::{Keep, ListOfLeftovers, Lock, OpenElsewhere, Preview, PreviewStack};
 pub use rules::{Judgement, Stay, Terms, grace_until, has_later_pushes, judge};

@@ -5,12 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::keys::own_folder;
-use ebb_model::pull_request::{PullState, Repository};
+use ebb_model::pull_request::{Patterns, PullState, Repository};
 use ebb_model::time::duration::DAY;
 use ebb_model::{Millis, Result, RunResult, StackRef, json, root_of};
 use serde::{Deserialize, Serialize};
 
-use super::{OpenElsewhere, Patterns};
+use super::OpenElsewhere;
 
 pub const VERSION: u64 = 1;
 /// Another repository's open pull request spares a stack for so long after its last report.

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use ebb_model::pull_request::{Labelled, PullRequest, PullState, Repository};
+use ebb_model::pull_request::{Labelled, Patterns, PullRequest, PullState, Repository};
 use ebb_model::request::MadeWithin;
 use ebb_model::time::duration::{DAY, HOUR};
 use ebb_model::{Millis, Refusal, RunResult, StackRef};

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::request::label::{Named, ShortNames};
 
 use super::last_life::LastLife;
 use crate::RunRecord;
-use crate::leftovers::{LOG_GROUP, noun};
+use crate::leftovers::noun;
 
 /// Its members are lost with it, although their user pool may stay.
 const GROUP_OF_USERS: &str = "AWS::Cognito::UserPoolGroup";

@@ -10,11 +10,13 @@ use ebb_catalog::parts::is_item_of_pool;
 use ebb_model::ResourceId;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::cdkd::state::detached::has_detached_name;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::request::label::{ShortNames, is_argument};
 
 use super::since::Since;
-use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, Lives, Sort, Undeployed};
+use crate::leftovers::{Lives, Sort};
 use crate::restore::ways_back::{Comeback, LastPush, OldLogs, SavedForRestore, WithData};
+use crate::stored::list::{Entry, Kind, LeftBy, Undeployed};
 
 pub struct LastLife<'a> {
     stack: &'a str,

@@ -8,9 +8,10 @@ use ebb_model::request::short_id;
 use ebb_model::{ResourceId, StateDoc, text};
 
 use crate::Node;
-use crate::leftovers::{Entry, Kind, noun};
+use crate::leftovers::noun;
 use crate::marks::Spared;
 use crate::restore::ways_back::{Comeback, LastPush, RecordedData};
+use crate::stored::list::{Entry, Kind};
 
 #[derive(Default)]
 pub struct Since {

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::history::AliasTarget;
 
 use crate::Graph;
-use crate::leftovers::LeftoversOfRun;
 use crate::marks::key_of;
-use crate::retention::needs::{aliases, own_keys};
+use crate::needs::{aliases, own_keys};
+use crate::stored::record::LeftoversOfRun;
 
 /// Maps an ID or an alias to the names of the marks that stand for its keys.
 type Names = BTreeMap<String, BTreeSet<String>>;

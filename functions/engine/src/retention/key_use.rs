@@ -15,8 +15,8 @@ use ebb_model::provider::blockers::{Course, Recorded};
 use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
 use ebb_model::text;
 
-use crate::leftovers::List;
-use crate::record::key_use::KeyUse;
+use crate::stored::list::List;
+use crate::stored::record::KeyUse;
 use crate::{ResourceRecord, RunRecord};
 
 /// Limits how many resources a key can wait for, because a task's result has room for only so many positions. A key with more

@@ -10,35 +10,18 @@ use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::state::bare_row;
 use ebb_model::id::nesting;
 use ebb_model::{ResourceId, Row, Run, StackKey, StateDoc, text};
-use serde::{Deserialize, Serialize};
 
 use crate::Node;
-use crate::leftovers::{Kind, List};
-use crate::marks::holder::Holder;
 use crate::retention::key_names::KeyNames;
+use crate::stored::list::{Kind, List};
+use crate::stored::mark::Holder;
+use crate::stored::record::OutsideData;
 
 /// Stands for the stack of data whose owner Ebb has not found. No real stack can have this name.
 const UNKNOWN_STACK: &str = "(unknown stack)";
 
 /// Maps the name of a bucket to the IDs and aliases of the keys with which something has written into it.
 pub type WrittenKeys = BTreeMap<String, BTreeSet<String>>;
-
-/// Describes a bucket or other data outside the run, and the keys that it needs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct OutsideData {
-    /// These four fields say which state or list of leftovers has the data, or has had it.
-    prefix: String,
-    stack: String,
-    region: String,
-    logical_id: String,
-    /// Names the type of the data, or is `None` for a bucket.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    resource_type: Option<String>,
-    name: String,
-    pub(crate) keys: BTreeSet<String>,
-}
 
 impl OutsideData {
     /// Describes the data `row`, which is in the state or the list of the stack `key`. Returns `None` if its ID is unknown.

@@ -3,9 +3,10 @@
 use ebb_model::StateDoc;
 use ebb_model::id::nesting;
 
-use crate::leftovers::{Entry, noun};
+use crate::leftovers::noun;
+use crate::needs::{Link, Links};
 use crate::older_cdkd::adoption::EXPOSED_TO_PUSH;
-use crate::retention::needs::{Link, Links};
+use crate::stored::list::Entry;
 use crate::{Fate, Node};
 
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \

@@ -14,10 +14,11 @@ use ebb_model::{Result, Run, RunError, StateDoc, text};
 
 use super::{SavedData, limits};
 use crate::Node;
-use crate::leftovers::{Entry, Kind, noun};
-use crate::marks::holder::Holder;
-use crate::record::same::{Known, Sameness};
-use crate::retention::needs::add_to_keys;
+use crate::leftovers::noun;
+use crate::marks::key_holders::add_to_keys;
+use crate::same::{Known, Sameness};
+use crate::stored::list::{Entry, Kind};
+use crate::stored::mark::Holder;
 
 /// How many names the error for an unknown one lists.
 const MOST_NAMED: usize = 8;

@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::kms::key_id;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Row, StackKey, text};
 
-use crate::leftovers::{Entry, Kind, LOG_GROUP};
 use crate::marks::key_name;
-use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{Cause, HowItStays, Links, Survivor, emptied_elsewhere, walk};
+use crate::needs::{Cause, HowItStays, Links, Survivor, emptied_elsewhere, walk};
+use crate::same::{Known, Sameness};
+use crate::stored::list::{Entry, Kind};
 use crate::{Node, ResourceRecord, RunRecord, Status};
 
 /// The data of one stack whose choices are written.

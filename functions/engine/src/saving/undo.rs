@@ -10,10 +10,11 @@ use std::collections::BTreeSet;
 use ebb_model::request::saving::{ChosenData, UndoneData};
 use ebb_model::{Run, StackKey, StateDoc, text};
 
-use crate::leftovers::{Entry, Kind, List};
-use crate::marks::holder::{Holder, Meaning};
-use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{Link, Links};
+use crate::marks::holder::Meaning;
+use crate::needs::{Link, Links};
+use crate::same::{Known, Sameness};
+use crate::stored::list::{Entry, Kind, List};
+use crate::stored::mark::Holder;
 use crate::{Fate, Node, Retention};
 
 /// An entry of the mark `path`.

@@ -13,7 +13,8 @@ use ebb_model::{Millis, StateDoc, text};
 
 use super::excluded::Problem;
 use crate::StateSummary;
-use crate::neighbours::state_summary::{MAX_NAMED, TagSummary};
+use crate::neighbours::state_summary::MAX_NAMED;
+use crate::stored::summary::TagSummary;
 
 /// The tags of the states of a stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use super::terms::chosen_in_words;
 use super::tree::Facts;
 use super::{Location, Select, Selection, Sweep, Tree};
 use crate::leftovers::choice::ChosenLeftovers;
-use crate::leftovers::{Entry, Kind};
+use crate::stored::list::{Entry, Kind};
 
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.
 const ASK_AGAIN: Millis = 156 * 3_600_000;

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::request::short_id;
 use ebb_model::text::count;
 use ebb_model::{Run, text};
 
-use crate::leftovers::{Entry, LOG_GROUP, Sort, noun};
+use crate::leftovers::{Sort, noun};
+use crate::needs::{Link, Links};
 use crate::plan::{EffectGroup, EffectKind};
-use crate::retention::needs::{Link, Links};
+use crate::stored::list::Entry;
 use crate::{Graph, RunRecord, Status};
 
 /// The result of a stack in a sweep has 2 KiB.

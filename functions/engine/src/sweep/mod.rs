@@ -213,6 +213,16 @@ impl Sweep {
         })
     }
 
+    /// Returns the names and patterns of the stacks that the sweep can choose. A location that names none has `*`.
+    pub fn name_patterns(&self) -> Vec<&str> {
+        let mut patterns = Vec::new();
+        for location in &self.locations {
+            let named = Vec::from_iter(location.select.stacks.iter().chain(&location.select.names).map(String::as_str));
+            patterns.extend(if named.is_empty() { vec!["*"] } else { named });
+        }
+        patterns
+    }
+
     /// The fields of a sweep in outputs and Causes: id, name and age.
     pub fn summary(&self) -> Value {
         let mut summary = json!({"sweepId": self.sweep_id, "name": self.name});

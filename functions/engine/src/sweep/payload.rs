@@ -15,7 +15,7 @@ use super::{BucketLocation, Safeguards, Sweep, lost_data};
 use crate::RunOutput;
 use crate::leftovers::Tally;
 use crate::outcome::hint_at_protect_tag;
-use crate::record::Counts;
+use crate::stored::record::Counts;
 
 /// The longest message of a location, and of a result that is too large, in bytes. One payload has all results of a wave.
 const MOST_MESSAGE: usize = 300;

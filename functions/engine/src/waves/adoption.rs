@@ -7,11 +7,11 @@ use std::collections::{BTreeSet, HashMap};
 
 use ebb_model::cdkd::kms::is_data;
 
-use super::CriticalPath;
-use crate::marks::holder::{Holder, HolderKind};
+use crate::critical_path::CriticalPath;
+use crate::needs::{Cause, HowItStays, Survivor, steps};
 use crate::retention::causes::leftovers::{retain_needed_leftovers, staying_with};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, HowItStays, Survivor, steps};
+use crate::stored::mark::{Holder, HolderKind};
 use crate::{Graph, Node, RunRecord};
 
 /// That a leftover stays with an adopted one.

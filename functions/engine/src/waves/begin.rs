@@ -12,9 +12,9 @@ use ebb_model::{Caution, Code, Millis, Preflight, ProvisionedBy, Resource, Row, 
 
 use super::{helpers, remnants};
 use crate::marks::choices;
-use crate::record::{RECORD_VERSION, StateDigests};
+use crate::needs::{Links, retain_with_survivors};
 use crate::retention::causes::blocking_survivors;
-use crate::retention::needs::{Links, retain_with_survivors};
+use crate::stored::record::{RECORD_VERSION, StateDigests};
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
 
 /// The handler of a custom resource would use a mask as data.

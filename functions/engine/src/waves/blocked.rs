@@ -10,9 +10,9 @@ use ebb_model::{Code, DeleteError, Millis, Reason, text};
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::{bound, helpers, last_call};
 use crate::marks::reaches;
-use crate::record::Existence;
+use crate::needs::{Cause, HowItStays, Link, Stay, Survivor, walk};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, HowItStays, Link, Stay, Survivor, walk};
+use crate::stored::record::Existence;
 use crate::{ResourceRecord, RunRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.

@@ -11,8 +11,8 @@ use super::blocking::BlockingState;
 use super::{blocked, foresight, frontier};
 use crate::delete::can_be_protected;
 use crate::plan::binding::refuse_for;
-use crate::plan::foreseen::{Beyond, Effect};
 use crate::retention::causes::plan_state::PlanState;
+use crate::stored::record::foreseen::{Beyond, Effect};
 use crate::{ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// Whether a resource of a bound run gets the check of a dry run, because only AWS can tell whether the plan allows its delete.

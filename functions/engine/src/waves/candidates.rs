@@ -3,9 +3,9 @@
 
 use super::existence::answer_of;
 use super::{PlanContext, frontier};
-use crate::leftovers::{Candidate, Treatment};
+use crate::leftovers::Treatment;
 use crate::orphans::retain_for;
-use crate::record::{Answer, Existence, PlanNext};
+use crate::stored::record::{Answer, Candidate, Existence, PlanNext};
 use crate::{Graph, RetainedCheck, RunRecord, Task, TaskMode, TaskResult};
 
 /// Fewer than in other waves, because each task has an ID of up to 1 KiB.

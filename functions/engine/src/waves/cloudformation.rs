@@ -14,15 +14,15 @@ use std::collections::BTreeSet;
 use ebb_model::cdkd::bucket_folder::Folder;
 use ebb_model::cdkd::cloudformation_id::{fingerprint, is_whole_address, other_id};
 use ebb_model::cdkd::history::PastRun;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::request::flags::verbatim;
 use ebb_model::request::label;
 use ebb_model::{Code, Preflight, Refusal, RequestOption, Row, Run, RunError};
 
 use super::{frontier, guarded, helpers};
-use crate::leftovers::LOG_GROUP;
-use crate::record::wave::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, StackQuestion};
+use crate::needs::{Links, emptied_by_helper, emptiers_among};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Links, emptied_by_helper, emptiers_among};
+use crate::task::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, StackQuestion};
 use crate::{Graph, Node, ResourceRecord, RunRecord, TaskResult};
 
 /// The most resources that one question compares. CloudFormation's answer lists no more than these.

@@ -6,9 +6,9 @@
 use ebb_model::Preflight;
 
 use super::{PlanContext, frontier};
-use crate::record::{Answer, Existence, PlanNext};
 use crate::retention::causes::blocking_survivors::may_be_held;
 use crate::retention::causes::plan_state::PlanState;
+use crate::stored::record::{Answer, Existence, PlanNext};
 use crate::{Status, TaskOutcome, TaskResult};
 
 /// Records the answers of the wave `asked`. Only an answer of AWS makes a resource gone.

@@ -8,10 +8,10 @@ use ebb_model::{Code, DeleteError, Millis, Preflight, Run};
 use super::blocking::BlockingState;
 use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, bound, cloudformation, foresight, helpers, last_call, stale_uses, waiting};
-use crate::record::{Answer, PlanNext};
+use crate::needs::{Links, asks_for_copies};
 use crate::retention::causes::plan_state::PlanState;
 use crate::retention::causes::shared;
-use crate::retention::needs::{Links, asks_for_copies};
+use crate::stored::record::{Answer, PlanNext};
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
@@ -261,14 +261,6 @@ pub(super) fn needs_check(record: &RunRecord, row: &ResourceRecord) -> bool {
 /// Resources whose preflight check has no result yet.
 fn unchecked<'a>(state: &'a PlanState<'_>) -> impl Iterator<Item = &'a ResourceRecord> {
     state.with_status(Status::Waiting).map(|(_, row)| row).filter(|row| row.is_unchecked())
-}
-
-impl ResourceRecord {
-    /// Why this resource would make the run refuse before its first delete. A resource that is not deleted cannot.
-    pub fn guard(&self) -> Option<(Code, &str)> {
-        let Some(Preflight::Refuses { reason, message }) = &self.preflight_result else { return None };
-        (self.status == Status::Waiting && self.shared.is_none()).then_some((*reason, message))
-    }
 }
 
 /// Handles all guards at once: before the first delete the run refuses and names them, or skips these resources and those that

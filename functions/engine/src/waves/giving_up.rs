@@ -2,9 +2,9 @@
 
 use super::blocking::BlockingState;
 use crate::Status;
-use crate::record::SharedStage;
 use crate::retention::causes::plan_state::PlanState;
 use crate::retention::causes::shared::is_shared;
+use crate::stored::record::SharedStage;
 
 /// Gives up every shared resource that nothing else has to be deleted before. Returns whether there was one: then the
 /// neighbours must be read again after the state is written.

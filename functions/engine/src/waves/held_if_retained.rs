@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use ebb_model::Code;
 
 use crate::Status;
+use crate::needs::{Cause, HowItStays, Survivor, walk};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::{Cause, HowItStays, Survivor, walk};
 
 /// A request can retain only a hundred resources, so it is enough to look at the first ones.
 const MOST: usize = 400;

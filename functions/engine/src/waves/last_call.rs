@@ -8,8 +8,8 @@
 
 use ebb_model::{Millis, Remedy};
 
-use crate::record::LastCall;
 use crate::retention::causes::plan_state::PlanState;
+use crate::stored::record::LastCall;
 use crate::{ResourceRecord, Status};
 
 /// Settles a delete whose row has its failure, or lets it wait for its last call. AWS refused it at `refused_at` or later.

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use ebb_model::Code;
 
-use super::CriticalPath;
+use crate::critical_path::CriticalPath;
+use crate::needs::why_copy_stays;
 use crate::retention::causes::leftovers::{retain_needed_leftovers, settle_guarded};
 use crate::retention::causes::plan_state::PlanState;
-use crate::retention::needs::why_copy_stays;
 use crate::{Graph, RunRecord, Status};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,11 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::ResourceId;
+use ebb_model::log_groups::LOG_GROUP;
 
-use super::{CriticalPath, PlanContext, PlanState, blocked, bound, frontier, results, tasks};
-use crate::leftovers::LOG_GROUP;
-use crate::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
-use crate::record::{Answer, PlanNext};
+use super::{PlanContext, PlanState, blocked, bound, frontier, results, tasks};
+use crate::critical_path::CriticalPath;
+use crate::log_groups::made_by_aws::LogFate;
+use crate::stored::record::{Answer, LogGroup, PlanNext, WhyLogsStay};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
 
 /// Chooses the log groups to delete and plans their next wave, when no resource is left to delete. Answers `Finish` if there is

@@ -56,8 +56,6 @@ pub use tasks::{existence_checks, share_reads, tasks};
 pub use warm_up::workers_to_warm_up;
 
 use crate::leftovers::facts_in_states::note_facts;
-use crate::record::PlanNext;
-pub use crate::record::critical_path::CriticalPath;
 use crate::retention::causes;
 pub use crate::retention::causes::disposition;
 pub use crate::retention::causes::key_uses::order_keys;
@@ -65,7 +63,8 @@ use crate::retention::causes::leftovers;
 pub use crate::retention::causes::leftovers::{expect_last_answers, leftovers_that_may_go};
 use crate::retention::causes::plan_state::PlanState;
 pub use crate::retention::causes::shared::share;
-use crate::{Graph, RunRecord, TaskResult};
+use crate::stored::record::PlanNext;
+use crate::{CriticalPath, Graph, RunRecord, TaskResult};
 
 /// A Lambda function's timeout plus a margin: how long a call that crashed or was retried may still be running.
 pub(crate) const DRAIN: Duration = Duration::from_secs(75);

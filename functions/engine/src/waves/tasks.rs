@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use ebb_model::CallbackContext;
 use ebb_model::cdkd::kms::can_encrypt;
 
-use super::{CriticalPath, bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
-use crate::retention::needs::{Links, asks_for_copies, staying_records};
+use super::{bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
+use crate::critical_path::CriticalPath;
+use crate::needs::{Links, asks_for_copies, staying_records};
 use crate::{Graph, ResourceRecord, RetainedCheck, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.

@@ -1,7 +1,7 @@
 //! How many workers start before the first wave, so that no wave waits for a cold start.
 
 use crate::Graph;
-use crate::record::critical_path::{CriticalPath, SHORT_RUN};
+use crate::critical_path::{CriticalPath, SHORT_RUN};
 
 /// A new account runs only ten functions at the same time, and the lock-keeper and the planner need two of them.
 const MOST: usize = 8;

@@ -127,7 +127,7 @@ async fn assert_free(doc: &StateDoc, retain_resources: Vec<String>, situation: &
     bench.run = Run { account: "000000000000".into(), dry_run: true, retain_resources, ..bench.run.clone() };
     let mut nodes = Node::all([("Stack", doc)]);
     nodes.retain(|node| !node.row.is_nested_stack());
-    disposition::decide(&mut nodes, &bench.run, &Default::default(), &disposition::Reasons::new());
+    disposition::decide(&mut nodes, &bench.run, &Default::default(), &Default::default());
     let graph = Graph::build(nodes).unwrap();
     let (record, tasks) = checks(&bench.run, &graph);
     for Node { id: node, row, .. } in graph.nodes() {

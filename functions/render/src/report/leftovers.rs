@@ -1,9 +1,11 @@
 //! What is still in AWS although nothing failed. The list of leftovers keeps the lasting part of it longer than the report.
 
-use ebb_engine::leftovers::{Kind, LOG_GROUP, LeftBy, Treatment, Update, why_key_waits};
+use ebb_engine::leftovers::{Treatment, Update, why_key_waits};
 use ebb_engine::log_groups::made_by_aws::LogFate;
+use ebb_engine::stored::list::{Kind, LeftBy};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::cdkd::history::RecordAt;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Code, RunResult, text};
 use serde::Serialize;
 

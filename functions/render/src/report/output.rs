@@ -216,7 +216,7 @@ pub fn causes<'a>(record: &'a RunRecord, statuses: &[Status]) -> Vec<(&'a String
 mod tests {
 
     use ebb_api::payload::FinishNext;
-    use ebb_engine::record::Ended;
+    use ebb_engine::stored::record::Ended;
     use ebb_model::{Code, Preflight};
     use ebb_testing::records::{T, record, resource};
     use serde_json::Value;

@@ -153,8 +153,11 @@ fn a_dry_run_puts_a_stack_that_would_be_refused_first() {
 /// A log group whose stream is retained stays in the real run, so its stack is not reported as deleted as a whole.
 #[test]
 fn a_dry_run_names_the_stacks_that_would_stay_in_part() {
-    let blocked =
-        |name: &str| ebb_engine::record::Counts { retained: 1, blocked: usize::from(name == "Net"), ..Default::default() };
+    let blocked = |name: &str| ebb_engine::stored::record::Counts {
+        retained: 1,
+        blocked: usize::from(name == "Net"),
+        ..Default::default()
+    };
     let planned = |name: &str| StackResult {
         guarded: Some(0),
         counts: Some(blocked(name)),
@@ -413,7 +416,7 @@ fn what_a_spared_stack_needs_stays_with_it_and_what_a_failed_one_needs_is_blocke
 
 #[test]
 fn a_run_that_has_only_ended_entries_had_nothing_to_delete() {
-    let counts = Some(ebb_engine::record::Counts::default());
+    let counts = Some(ebb_engine::stored::record::Counts::default());
     let ends = |_: &str| StackResult { counts, ..StackResult::new(0, 0, RunResult::LeftoversDeleted, "1 already gone") };
     let output =
         SweepOutput::from_outcomes(&sweep(everything(), false), &[swept_by(&[stack("Logs")], &everything(), ends, false)]);

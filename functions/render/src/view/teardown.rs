@@ -5,7 +5,7 @@ use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
 use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_engine::outcome::{LeftResource, NextInput, hint_at_protect_tag};
-use ebb_engine::record::Counts;
+use ebb_engine::stored::record::Counts;
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};

@@ -13,8 +13,8 @@ use std::collections::BTreeSet;
 
 use ebb_engine::Guardrails;
 use ebb_engine::marks::holder::Gone;
-use ebb_engine::record::Remains;
 use ebb_engine::stack_order::advice::{Asked, doubts_among, in_order, with_answers, with_doubts};
+use ebb_engine::stored::record::Remains;
 use ebb_model::cause::refusal::{Choice, UsedBy, User};
 use ebb_model::{Result, Run, RunError, RunResult, text};
 use ebb_store::{at_once, regions_of};

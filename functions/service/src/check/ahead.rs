@@ -9,8 +9,8 @@ use ebb_model::{Request, Result};
 use ebb_runtime::runs::new_run;
 
 use super::resolve_names;
+use crate::deps::PlannerDeps;
 use crate::guardrails::extended_rights;
-use crate::handlers::planner::PlannerDeps;
 use crate::overview::OverviewDeps;
 use crate::survey::survey_without;
 

@@ -15,8 +15,8 @@ use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{keys_under, regions_of};
 
 use crate::check::CheckAnswer;
+use crate::deps::PlannerDeps;
 use crate::guardrails::extended_rights;
-use crate::handlers::planner::PlannerDeps;
 use crate::survey::first_deployment::FirstDeployment;
 
 /// Answers a request with `ifExists` whose stack has no state, and tries again after an error that can pass. The run's region is

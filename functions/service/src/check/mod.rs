@@ -32,12 +32,12 @@ pub use self::ahead::region_if_clear;
 pub(crate) use self::answer::{CheckAnswer, CheckNext};
 use crate::advice;
 use crate::buckets::read_once::ReadOnce;
+use crate::deps::PlannerDeps;
 use crate::first_record::earlier_runs::{EarlierRuns, Life};
 use crate::first_record::foresee;
 use crate::guardrails::extended_rights;
-use crate::handlers::planner::PlannerDeps;
-use crate::schedule::origin;
 use crate::stack_order::needed_by;
+use crate::sweep::origin;
 use crate::waves::{after_plans, first_of_dry_run};
 
 /// Checks the request of a teardown, and returns its run, or the error and cause with which the state machine fails. It also

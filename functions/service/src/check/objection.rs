@@ -6,7 +6,7 @@ use ebb_runtime::places::OpenPlace;
 use ebb_store::bucket::retry::retry_transient;
 
 use crate::check::CheckAnswer;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::sweep::announced::{Announcement, running_sweeps};
 
 /// Carries out the objection in `input`, and returns the answer that ends its execution.
@@ -16,11 +16,7 @@ pub(super) async fn answer(input: &str, execution: &str, deps: &PlannerDeps) -> 
     let named = request.place();
     let open = || OpenPlace::open(&named, request.region.as_deref(), "objection", services, guardrails);
     let place = retry_transient(&*services.clock, open).await?;
-    let keeper = crate::handlers::lock_keeper::KeeperDeps {
-        services: services.clone(),
-        guardrails: guardrails.clone(),
-        home_region: None,
-    };
+    let keeper = crate::deps::KeeperDeps { services: services.clone(), guardrails: guardrails.clone(), home_region: None };
     let mut answer = retry_transient(&*services.clock, || Box::pin(crate::objection::object(&request, &place, &keeper))).await?;
     if !answer.keeps.is_empty()
         && let Err(error) = add_notices(&mut answer.keeps, &place, execution, deps).await

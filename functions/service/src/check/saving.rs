@@ -10,7 +10,7 @@ use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file::tree;
 use ebb_store::saving::{self, Saver, Wish};
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// Saves the data in `retainResources`, and returns the run with the outcome, also a failure, in `saving`. Its region is empty if
 /// the request names none, and the stack has no state.

@@ -5,7 +5,7 @@ use ebb_model::request::resource_names::short_names;
 use ebb_model::{RequestOption, Run, RunError};
 use ebb_store::resource_names::candidates_in_states;
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// Returns the short names of the stack's resources, or `None` if the refusal names none or the run is for leftovers. If the
 /// states cannot be read, people get the IDs.

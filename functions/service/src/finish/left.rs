@@ -1,8 +1,10 @@
 //! Tells what a run leaves: writes the list of leftovers if the run does not delete the stack's state, and makes the warnings.
 
-use ebb_engine::leftovers::{Kind, Tally, Treatment, Update, name_warning, noun};
-use ebb_engine::log_groups::made_by_aws::{LogFate, LogGroup, WhyLogsStay};
+use ebb_engine::leftovers::{Tally, Treatment, Update, name_warning, noun};
+use ebb_engine::log_groups::made_by_aws::LogFate;
 use ebb_engine::older_cdkd::adoption::push_warning;
+use ebb_engine::stored::list::Kind;
+use ebb_engine::stored::record::{LogGroup, WhyLogsStay};
 use ebb_engine::{RunRecord, Status};
 use ebb_model::request::label;
 use ebb_model::{Bucket, Caution, Clock, RequestOption, text};
@@ -116,7 +118,8 @@ pub(crate) async fn has_earlier_leftovers(bucket: &dyn Bucket, record: &RunRecor
 pub(crate) fn still_in_aws(record: &RunRecord) -> Option<String> {
     let candidates = &record.traces.candidates;
     let listed = candidates.iter().filter(|candidate| candidate.treatment() == Treatment::Listed).count();
-    let is_certain = candidates.iter().any(|candidate| candidate.existence == Some(ebb_engine::record::Existence::Exists));
+    let is_certain =
+        candidates.iter().any(|candidate| candidate.existence == Some(ebb_engine::stored::record::Existence::Exists));
     match listed {
         0 => None,
         _ if !is_certain => {

@@ -15,8 +15,8 @@ pub(crate) mod testing;
 pub(crate) mod verdict;
 
 use ebb_api::payload::FinishAnswer;
-use ebb_engine::record::Ended;
-use ebb_engine::{ReportFiles, ResourceRecord, RunRecord};
+use ebb_engine::stored::record::Ended;
+use ebb_engine::{ReportFiles, ResourceRecord, RunOutput, RunRecord};
 use ebb_model::aws::{Defaults, Services};
 use ebb_model::{Bucket, Caution, Clock, FailState, Run, RunError, RunResult, StackKey, text};
 use ebb_render::report;
@@ -36,7 +36,7 @@ use responses::remove_responses;
 use settle::{may_settle, settle};
 use verdict::{ReportedError, had_state, is_clean, verdict};
 
-use crate::handlers::finalizer::FinalizerDeps;
+use crate::deps::FinalizerDeps;
 
 /// The name of the error after which the keeper tries again.
 const LOCK_NOT_RELEASED: &str = "LockNotReleased";
@@ -527,6 +527,11 @@ fn mark_removed_unless(record: &mut RunRecord, reported: Option<&ReportedError>)
             digests.removed |= removed;
         }
     }
+}
+
+/// The output of the run with this record, without the files of its report. A stopped execution has none of its own.
+pub(crate) fn output_of(record: &RunRecord) -> Option<RunOutput> {
+    serde_json::from_value(output::finish_answer(record, ReportFiles::default(), None).output).ok()
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_api::payload::{FinishAnswer, PlanNext};
-use ebb_engine::record::Ended;
+use ebb_engine::stored::record::Ended;
 use ebb_engine::{
     CriticalPath, Graph, Node, ReportFiles, ResourceRecord, RunRecord, Status, Task, TaskOutcome, TaskResult, waves,
 };

@@ -14,7 +14,7 @@ pub(crate) use ebb_testing::run;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::Value;
 
-use crate::handlers::finalizer::FinalizerDeps;
+use crate::deps::FinalizerDeps;
 
 pub(crate) fn foreign_lock() -> String {
     format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, T * 2)

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_engine::graph::Reasons;
 use ebb_engine::leftovers::{blocks_deployment, note_made};
 use ebb_engine::log_groups::earlier::{earlier_log_groups, log_groups_of};
 use ebb_engine::orphans::{describe, is_settled_in_list, is_settled_in_run};
-use ebb_engine::retention::causes::disposition::Reasons;
 use ebb_engine::retention::causes::doubts;
-use ebb_engine::retention::outside_data::{OutsideData, WrittenKeys, bucket_name};
+use ebb_engine::retention::outside_data::{WrittenKeys, bucket_name};
+use ebb_engine::stored::record::OutsideData;
 use ebb_engine::{Graph, Node, RunRecord, migrate};
 use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, Made, PastRun, TriedCreate, Unrecorded};
 use ebb_model::cdkd::identity::identities;
@@ -19,7 +20,7 @@ use ebb_store::leftovers::still_left::recorded_among;
 use ebb_store::record::reconcile::Files;
 use ebb_store::try_at_once;
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::{detached, run_scope};
 

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use ebb_engine::graph::Reasons;
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::marks::key_holders::unwritten_key_holders;
 use ebb_engine::plan::binding;
-use ebb_engine::plan::foreseen::{Effect, Offer};
 use ebb_engine::retention::causes::Causes;
-use ebb_engine::retention::causes::disposition::Reasons;
-use ebb_engine::retention::needs::unwritten_key_holders;
+use ebb_engine::stored::record::foreseen::{Effect, Offer};
 use ebb_engine::{Graph, ResourceRecord, RunRecord, Status, migrate, plan, waves};
 use ebb_model::{Bucket, BucketError, Code, Options, RequestOption, Result, Run, RunError, RunResult};
 use ebb_store::cdkd::last_deletion::DeletionTraces;

@@ -1,11 +1,12 @@
 //! Notes in the first record of a run what it may leave, and which log groups `deleteLogs` must not delete.
 
 use ebb_engine::leftovers::facts_in_states::note_facts;
-use ebb_engine::leftovers::{LOG_GROUP, List, Traces};
-use ebb_engine::log_groups::made_by_aws::WhyLogsStay;
 use ebb_engine::log_groups::named::NamedLogs;
 use ebb_engine::log_groups::retained::stacks_in_log_name;
+use ebb_engine::stored::list::List;
+use ebb_engine::stored::record::{Traces, WhyLogsStay};
 use ebb_engine::{Graph, Guardrails, RunRecord};
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Result, RunError, RunResult, StackKey, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::marks::retained;

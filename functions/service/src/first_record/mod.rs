@@ -19,9 +19,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::marks::key_holders::unwritten_key_holders;
 use ebb_engine::marks::{MarkedNeed, choices, note_overridden_choices};
 use ebb_engine::retention::causes::{Causes, doubts};
-use ebb_engine::retention::needs::unwritten_key_holders;
 use ebb_engine::sweep::last_deployment::last_deployment;
 use ebb_engine::waves::note_added_resources;
 use ebb_engine::{Graph, RunRecord, Status, waves};
@@ -31,8 +31,8 @@ use ebb_store::record::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
 use crate::advice::note_occupants;
+use crate::deps::PlannerDeps;
 use crate::guardrails::extended_rights;
-use crate::handlers::planner::PlannerDeps;
 use crate::marks::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
 use crate::older_cdkd::{legacy_states, taken_over};

@@ -1,10 +1,12 @@
 //! Reads which data outside a run needs its keys, where today's states do not show that. [`ebb_engine::retention::outside_data`] has an
 //! example.
 
+use ebb_engine::marks::key_holders::outside_key_holders;
+use ebb_engine::needs::own_keys;
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::key_names::KeyNames;
-use ebb_engine::retention::needs::{outside_key_holders, own_keys};
-use ebb_engine::retention::outside_data::{BucketSearch, OutsideData, WrittenKeys, bucket_name};
+use ebb_engine::retention::outside_data::{BucketSearch, WrittenKeys, bucket_name};
+use ebb_engine::stored::record::OutsideData;
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Result, RunResult, StackKey};

@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 
 use ebb_engine::RunRecord;
-use ebb_engine::leftovers::Entry;
 use ebb_engine::marks::holder::Gone;
-use ebb_engine::plan::foreseen::Offer;
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::record::foreseen::Offer;
 use ebb_engine::waves::leftovers_that_may_go;
 use ebb_model::{Code, RequestOption, Result, Run, RunResult};
 

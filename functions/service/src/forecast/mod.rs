@@ -26,7 +26,7 @@ pub use self::rehearsal::{Rehearsal, RehearsedFate, Round, Subject};
 use super::sweep::authorize::check_sweep;
 use super::sweep::choose::{Purpose, examine, find};
 use super::sweep::open;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// The choice in one location of a sweep.
 pub struct Choice {

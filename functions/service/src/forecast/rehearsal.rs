@@ -21,7 +21,7 @@ use super::Forecaster;
 use super::snapshot::Snapshot;
 use super::some_lists::SomeLists;
 use crate::buckets::overlay::Overlay;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::sweep::authorize::check_sweep;
 use crate::sweep::choose::{Examined, Purpose, examine, find};
 use crate::sweep::leftovers::Turn;

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::migrate;
+use ebb_engine::stored::mark::Holder;
 use ebb_model::{Bucket, BucketError, Listing, Object};
 
 /// It has the lists of all prefixes.

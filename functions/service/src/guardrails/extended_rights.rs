@@ -8,7 +8,7 @@ use ebb_model::{Refusal, Result, Run, RunResult, text};
 use ebb_runtime::role_rights;
 use ebb_store::bucket::retry::retry_transient;
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// The tag in which a target role shows its parameter `ExtendedRights`. A role without it has these rights.
 const ROLE_TAG: &str = "ebb:extended-rights";

@@ -14,7 +14,7 @@ use ebb_store::{IndexedState, at_once, keys_under};
 use serde::Serialize;
 
 use super::own_resources;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 const SESSION: &str = "protected-stacks";
 

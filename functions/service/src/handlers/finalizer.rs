@@ -3,31 +3,15 @@
 //! repeated. The Lambda function and the simulation both call [`handle`].
 
 use ebb_api::payload::FinalizerRequest;
-use ebb_engine::{Guardrails, ReportFiles, RunOutput, RunRecord};
-use ebb_model::aws::Services;
-use ebb_render::report::output;
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::clean_up::delete_old;
 use serde_json::Value;
 
+use crate::deps::FinalizerDeps;
 use crate::finish::verdict::ReportedError;
 use crate::lock::close;
 use crate::{finish, mail};
-
-/// The output of the run with this record, without the files of its report. A stopped execution has none of its own.
-pub fn output_of(record: &RunRecord) -> Option<RunOutput> {
-    serde_json::from_value(output::finish_answer(record, ReportFiles::default(), None).output).ok()
-}
-
-#[derive(Clone)]
-pub struct FinalizerDeps {
-    pub services: Services,
-    pub app: String,
-    pub history_days: u32,
-    /// Only answers to other accounts need them. Without them, runs still end.
-    pub guardrails: Option<Guardrails>,
-}
 
 /// Carries out one request to the finalizer: closes a run's locks, ends a run, or writes a notification.
 pub async fn handle(request: FinalizerRequest, deps: &FinalizerDeps) -> Result<Value, Failure> {

@@ -4,33 +4,16 @@
 pub use ebb_api::lock::{ForceUnlockAnswer, Unlocked};
 use ebb_api::payload::{KeeperRequest, RenewAnswer};
 use ebb_api::protocol;
-use ebb_engine::Guardrails;
-use ebb_model::Bucket;
-use ebb_model::aws::Services;
 use ebb_model::request::ForceUnlockRequest;
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};
 use ebb_store::keeps::UnreadKeep;
-use ebb_store::saving::Saver;
 use serde_json::Value;
 
+use crate::deps::KeeperDeps;
 use crate::lock::{force_unlock, renew};
 use crate::saving::undo;
 use crate::{keeps, saving};
-
-#[derive(Clone)]
-pub struct KeeperDeps {
-    pub services: Services,
-    pub guardrails: Guardrails,
-    /// The function's region. `force-unlock` uses it for a stack without state.
-    pub home_region: Option<String>,
-}
-
-impl KeeperDeps {
-    pub(crate) fn saver<'a>(&'a self, bucket: &'a dyn Bucket) -> Saver<'a> {
-        Saver { bucket, clock: &*self.services.clock, ignored: &self.guardrails.ignored_prefixes }
-    }
-}
 
 /// Checks the protocol number of a payload of Lambda, and answers it. A renewal of another protocol tells the keeper to end.
 pub async fn answer(mut payload: Value, deps: &KeeperDeps) -> Result<Value, Failure> {

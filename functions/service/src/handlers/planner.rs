@@ -2,50 +2,15 @@
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
 //! `ebb_engine`.
 
-use std::sync::{Arc, Mutex};
-
 use ebb_api::payload::PlannerRequest;
-use ebb_engine::Guardrails;
 use ebb_engine::sweep::payload::{Selected, StackResult};
-use ebb_model::aws::Services;
-use ebb_model::{Bucket, Run};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::{self, write};
-use ebb_runtime::scheduler::Scheduler;
-use ebb_runtime::topics::Topics;
-use ebb_store::StateIndex;
 use serde_json::Value;
 
+use crate::deps::PlannerDeps;
 use crate::guardrails::protected;
-use crate::neighbours::Neighbourhood;
 use crate::{open, sweep, waves};
-
-/// The planner's dependencies, and what a warm container remembers.
-pub struct PlannerDeps {
-    pub(crate) services: Services,
-    pub(crate) guardrails: Guardrails,
-    pub(crate) warm: Mutex<waves::Warm>,
-    pub(crate) index: Arc<StateIndex>,
-    /// A forecast has neither of these, because it starts nothing.
-    pub(crate) scheduler: Option<Arc<dyn Scheduler>>,
-    pub(crate) topics: Option<Arc<dyn Topics>>,
-}
-
-impl PlannerDeps {
-    pub fn new(services: Services, guardrails: Guardrails) -> Self {
-        PlannerDeps { services, guardrails, warm: Mutex::default(), index: Arc::default(), scheduler: None, topics: None }
-    }
-
-    /// Returns these dependencies with the clients through which the planner asks Scheduler and SNS.
-    #[must_use]
-    pub fn asking(self, scheduler: Arc<dyn Scheduler>, topics: Arc<dyn Topics>) -> Self {
-        PlannerDeps { scheduler: Some(scheduler), topics: Some(topics), ..self }
-    }
-
-    pub(crate) fn neighbourhood<'a>(&'a self, bucket: &'a dyn Bucket, run: &'a Run) -> Neighbourhood<'a> {
-        Neighbourhood { bucket, clock: &*self.services.clock, index: &self.index, guardrails: &self.guardrails, run }
-    }
-}
 
 /// Parses a payload. `protected` is a documented request, so it needs no protocol number.
 pub fn read(payload: Value) -> Result<PlannerRequest, Failure> {

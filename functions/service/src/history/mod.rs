@@ -27,6 +27,7 @@ pub(crate) use since::is_about_its_stack;
 use stopped::Knowledge;
 
 use crate::overview::OverviewDeps;
+use crate::overview::cache::KnownRun;
 
 /// So many executions are read at the same time.
 const BATCH: usize = 16;
@@ -42,18 +43,6 @@ const MAX_TIME: Millis = 20_000;
 pub enum Reach {
     OwnBucket,
     AllAccounts,
-}
-
-/// What an execution says. That never changes once the run has ended.
-pub(crate) struct Known {
-    run: HistoryRun,
-    /// Of the execution's input.
-    digest: String,
-    stamp: Option<Stamp>,
-    /// For the plan of a confirmed teardown: the run as if it were that teardown.
-    teardown: Option<HistoryRun>,
-    /// The owners of a sweep's stacks.
-    owners: Vec<String>,
 }
 
 /// The page of the history that begins `after` a position.
@@ -124,7 +113,7 @@ pub async fn ended(execution: &str, deps: &OverviewDeps) -> Result<Option<Histor
 }
 
 /// Returns what an execution says, from the cache if it is final, or `None` if it is unknown or no run of the history.
-async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Arc<Known>>> {
+async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Arc<KnownRun>>> {
     if let Some(known) = deps.history.get(&listed.execution) {
         return Ok(Some(known));
     }
@@ -140,7 +129,7 @@ async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Ar
 
 /// Asks Step Functions what an execution says, and whether that is final. Returns `None` if it is unknown or no run of the
 /// history.
-async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Option<(Known, Knowledge)>> {
+async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Option<(KnownRun, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
     if is_no_run(&execution) {
@@ -168,7 +157,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Op
             add_end(run, &finished, &detail, ended_at, &deps.guardrails);
         }
     }
-    Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
+    Ok(Some((KnownRun { run, digest, stamp, teardown, owners }, knowledge)))
 }
 
 /// Says whether the execution is an objection that runs or has succeeded. An objection is no teardown, so the history shows it

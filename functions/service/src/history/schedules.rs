@@ -5,20 +5,20 @@ use std::sync::Arc;
 use ebb_api::history::{HistoryRun, StartedBy};
 use ebb_model::{Millis, text};
 
-use super::Known;
 use crate::overview::OverviewDeps;
+use crate::overview::cache::KnownRun;
 use crate::schedule::{StoredSchedule, find, lateness};
 
 /// For so long, Scheduler tries again to start a schedule that `ebb schedule add` has made.
 const RETRIES: Millis = 3_600_000;
 
 /// Returns the runs, each with the schedule that has started it, if no other starter is known.
-pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) -> Vec<HistoryRun> {
+pub(super) async fn with_schedules(found: &[Arc<KnownRun>], deps: &OverviewDeps) -> Vec<HistoryRun> {
     let schedules = match found.iter().any(|known| known.run.started_by.is_none()) {
         true => find(deps).await.unwrap_or_default().schedules,
         false => Vec::new(),
     };
-    let run = |known: &Arc<Known>| {
+    let run = |known: &Arc<KnownRun>| {
         let schedule = || Some(StartedBy::Schedule { name: text::display(&name(known, &schedules)?) });
         HistoryRun { started_by: known.run.started_by.clone().or_else(schedule), ..known.run.clone() }
     };
@@ -26,7 +26,7 @@ pub(super) async fn with_schedules(found: &[Arc<Known>], deps: &OverviewDeps) ->
 }
 
 /// Returns the name of the schedule that has started the run, or `None`. Several with the same input are joined by "or".
-fn name(known: &Known, schedules: &[StoredSchedule]) -> Option<String> {
+fn name(known: &KnownRun, schedules: &[StoredSchedule]) -> Option<String> {
     if let Some(stamp) = &known.stamp {
         // A person who starts the execution again in the console copies its stamp.
         let late = schedules.iter().find(|one| one.name == stamp.schedule).map_or(0, |one| lateness(&one.definition));

@@ -8,8 +8,8 @@ use ebb_runtime::machines::Machine;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 use crate::progress::MAX_RUNNING;
-use crate::schedule::origin::check_origin;
 use crate::sweep::announced::{Announcement, running_sweeps};
+use crate::sweep::origin::check_origin;
 
 /// Returns the sweeps that run now, at most `MAX_RUNNING`, without dry runs.
 pub async fn sweeps(deps: &OverviewDeps) -> Result<Vec<Sweep>> {

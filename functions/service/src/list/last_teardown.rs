@@ -28,7 +28,7 @@ pub(super) async fn read(stack: &StackRef, run_id: &str, site: &Site, deps: &Ove
 fn from_record(record: &RunRecord) -> Option<LastTeardown> {
     let ended_at = record.ended.as_ref()?.at;
     let has_begun = record.has_begun() || record.counts().failed > 0;
-    let output = in_short(crate::handlers::finalizer::output_of(record)?);
+    let output = in_short(crate::finish::output_of(record)?);
     Some(LastTeardown {
         execution: record.run.execution.clone(),
         ended_at,

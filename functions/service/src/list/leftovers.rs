@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::list::Next;
 use ebb_api::query::{Dates, Leftover};
-use ebb_engine::leftovers::Entry;
 use ebb_engine::marks::paths::MarkPaths;
+use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::Sweep;
 use ebb_model::{Millis, Result, RunError, StackRef, text};
 use ebb_store::{at_once, listed_under, marks, try_at_once};

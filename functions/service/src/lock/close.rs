@@ -9,7 +9,7 @@ use ebb_runtime::Failure;
 use ebb_store::lock::close_all;
 use ebb_store::record;
 
-use crate::handlers::finalizer::FinalizerDeps;
+use crate::deps::FinalizerDeps;
 
 /// Closes the locks that the run holds on its stack and the nested stacks.
 pub(crate) async fn close(run: &Run, deps: &FinalizerDeps) -> Result<CloseAnswer, Failure> {
@@ -32,7 +32,7 @@ pub(crate) async fn close(run: &Run, deps: &FinalizerDeps) -> Result<CloseAnswer
 #[cfg(test)]
 mod tests {
     use ebb_engine::lock::{CLOSE_LEASE, Identity, LockBody};
-    use ebb_engine::record::Ended;
+    use ebb_engine::stored::record::Ended;
     use ebb_engine::{RunRecord, Status, TaskMode};
     use ebb_model::RunResult;
     use ebb_testing::records::{T, record, resource};

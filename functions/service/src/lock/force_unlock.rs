@@ -10,7 +10,7 @@ use ebb_model::{Bucket, Caller, Result, RunResult, StackKey, When, text};
 use ebb_runtime::Failure;
 use ebb_store::{purge, regions_of};
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 const SESSION: &str = "force-unlock";
 /// The region for a stack without state if the function's region is unknown.

@@ -8,7 +8,7 @@ use ebb_runtime::Failure;
 use ebb_runtime::runs::{Resolution, find_run};
 use ebb_store::lock::renew_all;
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 /// Renews the locks of an execution's run, and tells its keeper whether to continue, to settle the run, or to end.
 pub(crate) async fn renew(execution: &str, run: Option<Box<Run>>, deps: &KeeperDeps) -> Result<RenewAnswer, Failure> {

@@ -9,7 +9,7 @@ use ebb_model::{BucketError, BucketErrorKind, Execution, Millis, Run, RunResult,
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 pub(crate) const T: Millis = 1_765_000_000_000;
 

@@ -17,7 +17,7 @@ use ebb_runtime::runs::run_in;
 use ebb_runtime::{Failure, answers};
 use serde_json::Value;
 
-use crate::handlers::finalizer::FinalizerDeps;
+use crate::deps::FinalizerDeps;
 
 /// Returns the notification about an execution, and writes the answer if an event has asked for one. If DescribeExecution does
 /// not know the end yet, the state machine tries again.

@@ -14,7 +14,7 @@ use ebb_runtime::runs::new_run;
 use ebb_store::at_once;
 use ebb_store::cdkd::state_file::tree;
 
-use crate::handlers::finalizer::FinalizerDeps;
+use crate::deps::FinalizerDeps;
 
 /// The mail with its attributes has to fit into the payload of a state machine.
 const MAX_OWNERS: usize = 500;

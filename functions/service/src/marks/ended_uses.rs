@@ -7,12 +7,12 @@
 use std::collections::BTreeSet;
 
 use ebb_engine::Node;
-use ebb_engine::leftovers::Entry;
-use ebb_engine::leftovers::all_lists::AllLists;
-use ebb_engine::marks::holder::{Holder, HolderKind};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Claims;
-use ebb_engine::record::same::{Known, Sameness};
+use ebb_engine::neighbours::all_lists::AllLists;
+use ebb_engine::same::{Known, Sameness};
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::mark::{Holder, HolderKind};
 use ebb_model::{Bucket, Result, Run, StackKey};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::marks;

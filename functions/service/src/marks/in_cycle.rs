@@ -5,8 +5,9 @@
 use std::collections::BTreeSet;
 
 use ebb_catalog::parts::is_store;
+use ebb_engine::marks::key_holders::key_holders;
+use ebb_engine::needs::own_keys;
 use ebb_engine::neighbours::Outside;
-use ebb_engine::retention::needs::{key_holders, own_keys};
 use ebb_engine::{Graph, Node, RunRecord};
 use ebb_model::cdkd::state::tree;
 use ebb_model::{Caution, Result, root_of, text};

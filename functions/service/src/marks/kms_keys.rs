@@ -6,11 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::marks::holder::{Gone, Holder, Mark};
+use ebb_engine::marks::holder::Gone;
+use ebb_engine::marks::key_holders::key_holders;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::{Marked, MarkedNeed, key_marks, key_of, warn_of_overridden};
-use ebb_engine::retention::needs;
-use ebb_engine::{Graph, Node, RunRecord};
+use ebb_engine::stored::mark::{Holder, Mark};
+use ebb_engine::{Graph, Node, RunRecord, needs};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::{Bucket, Clock, Result, Row, Run};
 use ebb_store::{marks, try_at_once};
@@ -24,7 +25,7 @@ pub(crate) type KeyHolders = BTreeMap<String, Vec<Holder>>;
 /// Marks the keys that the run's remaining data needs. It also notes in the mark of each alias which key that means today,
 /// because the run may delete the alias, and a new key can then get its name.
 pub(crate) async fn write(at: Neighbourhood<'_>, next: &RunRecord, graph: &Graph) -> Result<()> {
-    add(at, graph, graph.nodes(), needs::key_holders(next, graph)).await?;
+    add(at, graph, graph.nodes(), key_holders(next, graph)).await?;
     follow_aliases(at.bucket, at.clock, next, graph).await?;
     let is_retained = |key: &Node| next.resources.get(&key.id).is_some_and(|row| row.is_retained());
     let aliases = needs::own_keys(graph).into_iter().filter(|(key, name)| name.starts_with("alias/") && is_retained(key));

@@ -6,12 +6,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::{Entry, List, Lives};
+use ebb_engine::leftovers::Lives;
 use ebb_engine::log_groups::retained::retained_logs_to_mark;
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::needs_inside;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Outside;
+use ebb_engine::stored::list::{Entry, List};
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Graph, Node, RunRecord, waves};
 use ebb_model::{Layout, Result, Run, StackKey, StateDoc};
 use ebb_store::leftovers::saved_rows;
@@ -139,7 +140,7 @@ async fn in_other_stacks(
         lists.extend(all.that_may_be_needed(&outside).into_iter().map(|(key, list)| (key, Some(list))));
         lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));
     }
-    // A run for leftovers skips its own list here, because `retention::needs` decides what stays within that.
+    // A run for leftovers skips its own list here, because `ebb_engine::needs` decides what stays within that.
     lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;

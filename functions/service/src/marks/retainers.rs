@@ -3,8 +3,8 @@
 use ebb_engine::Node;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::NeighbourVerdict;
-use ebb_engine::record::same::Known;
 use ebb_engine::retention::causes::retained_elsewhere::{Retainers, data_to_judge, emptied_to_judge};
+use ebb_engine::same::Known;
 use ebb_model::{RequestOption, Result, Run, RunResult, text};
 use ebb_store::marks::retained;
 use ebb_store::{marks, try_at_once};

@@ -1,10 +1,12 @@
 //! Writes the marks and the saved rows of all that a run leaves in AWS.
 
+use ebb_engine::leftovers::Treatment;
 use ebb_engine::leftovers::rows_to_save::{copy_holders, rows_to_save};
-use ebb_engine::leftovers::{Candidate, Treatment};
+use ebb_engine::marks::key_holders::{orphan_key_holders, other_copy_holders, outside_key_holders};
 use ebb_engine::marks::{changes, orphaned_data};
+use ebb_engine::needs::own_keys;
 use ebb_engine::orphans::Records;
-use ebb_engine::retention::needs::{orphan_key_holders, other_copy_holders, outside_key_holders, own_keys};
+use ebb_engine::stored::record::Candidate;
 use ebb_engine::{Graph, ResourceRecord, RunRecord, orphans};
 use ebb_model::{Caution, Result, RunError};
 use ebb_store::cdkd::stack_history;

@@ -1,7 +1,8 @@
 //! Neighbours whose states are too large, are in another encoding, or are not given out by the bucket.
 
 use ebb_engine::StateSummary;
-use ebb_engine::neighbours::{Claims, How, Search, Use};
+use ebb_engine::needs::between::How;
+use ebb_engine::neighbours::{Claims, Search, Use};
 use ebb_model::{Result, RunError, RunResult, StackKey, root_of, text};
 use ebb_store::cdkd::pieces::Outline;
 use ebb_store::cdkd::{pieces, state_file};

@@ -3,7 +3,7 @@
 //! For example, a push has failed because the leftover table `orders` has its name. The journal names the table, and would so
 //! retain it. The event of that create shows that it has made nothing, so the table can still be deleted.
 
-use ebb_engine::leftovers::List;
+use ebb_engine::stored::list::List;
 use ebb_model::cdkd::history::{PastRun, StateNow, TriedCreate};
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::execution::is_run_id;

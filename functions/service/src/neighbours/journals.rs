@@ -9,7 +9,7 @@
 
 use ebb_engine::StateSummary;
 use ebb_engine::neighbours::{Claims, Need, NeighbourVerdict, Seen};
-use ebb_engine::record::Exports;
+use ebb_engine::stored::record::Exports;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
 use ebb_model::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, root_of, text};

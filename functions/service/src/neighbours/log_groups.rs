@@ -1,9 +1,9 @@
 //! The log groups that the neighbours record, or that their resources write to.
 
 use ebb_engine::Node;
-use ebb_engine::leftovers::LOG_GROUP;
 use ebb_engine::log_groups::named::NamedLogs;
 use ebb_engine::neighbours::{Need, NeighbourVerdict};
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_store::{Content, IndexedState};
 
 /// The log groups that these states record, use or write to.

@@ -10,13 +10,14 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::leftovers::all_lists::AllLists;
 use ebb_engine::lock::Reading;
 use ebb_engine::log_groups::named::NamedLogs;
+use ebb_engine::needs::between::How;
+use ebb_engine::neighbours::all_lists::AllLists;
 use ebb_engine::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
-use ebb_engine::neighbours::{Claims, DataKeys, How, NeighbourData, NeighbourVerdict, Overlap, Seen, Use, shown_prefix};
-use ebb_engine::record::Exports;
+use ebb_engine::neighbours::{Claims, DataKeys, NeighbourData, NeighbourVerdict, Overlap, Seen, Use, shown_prefix};
 use ebb_engine::retention::causes::doubts;
+use ebb_engine::stored::record::Exports;
 use ebb_engine::{Guardrails, Node, RunRecord, StateSummary, neighbours};
 use ebb_model::cdkd::state::Import;
 use ebb_model::id::nesting;

@@ -1,7 +1,7 @@
 //! The states and the lists of leftovers of the whole bucket. Each is read when it is first needed, and only once. A sweep of
 //! leftovers shares them among all its lists.
 
-use ebb_engine::leftovers::all_lists::AllLists;
+use ebb_engine::neighbours::all_lists::AllLists;
 use ebb_model::Result;
 use ebb_store::cdkd::prefixes::AllStates;
 use tokio::sync::OnceCell;

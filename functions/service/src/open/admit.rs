@@ -12,7 +12,7 @@ use ebb_store::{leftovers, record};
 
 use super::Teardown;
 use crate::check::resolve_names;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 pub(super) enum Admission {
     MayLock,

@@ -18,7 +18,7 @@ use serde_json::json;
 
 use self::admit::Admission;
 use crate::check::{self, CheckAnswer, CheckNext};
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::lock::acquire::{Attempt, acquire};
 use crate::waves;
 

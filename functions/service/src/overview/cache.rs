@@ -3,6 +3,9 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
+use ebb_api::history::HistoryRun;
+use ebb_api::schedule::Stamp;
+
 /// More than one answer needs.
 const MAX_ENTRIES: usize = 2000;
 
@@ -28,6 +31,18 @@ impl<T: Clone> Cache<T> {
         }
         entries.insert(key.to_owned(), value);
     }
+}
+
+/// What an execution says. That never changes once the run has ended.
+pub(crate) struct KnownRun {
+    pub(crate) run: HistoryRun,
+    /// Of the execution's input.
+    pub(crate) digest: String,
+    pub(crate) stamp: Option<Stamp>,
+    /// For the plan of a confirmed teardown: the run as if it were that teardown.
+    pub(crate) teardown: Option<HistoryRun>,
+    /// The owners of a sweep's stacks.
+    pub(crate) owners: Vec<String>,
 }
 
 #[cfg(test)]

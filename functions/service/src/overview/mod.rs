@@ -12,14 +12,12 @@ use ebb_engine::Guardrails;
 use ebb_model::aws::Services;
 use ebb_model::{Result, Run};
 use ebb_runtime::machines::Machines;
+use ebb_runtime::scheduler::Scheduler;
 use ebb_runtime::settings::Settings;
 use ebb_store::StateIndex;
 use ebb_store::leftovers::still_left::StillLeft;
 use site::Site;
 use tokio::sync::OnceCell;
-
-use crate::history;
-use crate::schedule::Scheduler;
 
 /// The console's dependencies, and what a warm container has in memory.
 pub struct OverviewDeps {
@@ -35,7 +33,7 @@ pub struct OverviewDeps {
     /// By bucket and key of the run record. `None` for a run of cdkd.
     pub(crate) last_teardowns: Cache<Option<LastTeardown>>,
     /// By execution, for those that have ended.
-    pub(crate) history: Cache<Arc<history::Known>>,
+    pub(crate) history: Cache<Arc<cache::KnownRun>>,
 }
 
 impl OverviewDeps {

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::{Entry, Kind, List, Lives, Sort};
-use ebb_engine::marks::holder::Holder;
+use ebb_engine::leftovers::{Lives, Sort};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::migrate;
 use ebb_engine::restore::last_life::LastLife;
 use ebb_engine::restore::since::Since;
 use ebb_engine::restore::ways_back::{ForRestore, ListedData, WaysBack};
+use ebb_engine::stored::list::{Entry, Kind, List};
+use ebb_engine::stored::mark::Holder;
 use ebb_model::{Bucket, Result, Run, text};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::leftovers::saved_rows;

@@ -6,13 +6,14 @@ mod old_logs;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::{Entry, Kind, List, Sort};
+use ebb_engine::leftovers::Sort;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Need;
 use ebb_engine::restore::last_life::LastLife;
 use ebb_engine::restore::since::Since;
 use ebb_engine::restore::ways_back::{FreeingRequest, WaysBack, WithData, WithoutData};
+use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_engine::waves::{LeftoverFate, LeftoverFates, leftover_fates};
 use ebb_model::cdkd::history::{StateNow, end_of_last_life};
 use ebb_model::request::OnlyLeftovers;

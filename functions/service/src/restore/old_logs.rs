@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::leftovers::List;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::neighbours::Need;
 use ebb_engine::restore::ways_back::OldLogs;
+use ebb_engine::stored::list::List;
 use ebb_model::{Result, root_of};
 use ebb_store::marks::retained::ListedMarks;
 

@@ -9,7 +9,7 @@ use ebb_model::{Result, Run, RunError, RunResult, StackKey, run_id};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::saving::{self, Wish};
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 const SESSION: &str = "retain";
 

@@ -5,7 +5,7 @@ use ebb_model::{Bucket, Result, Run, RunResult, StackKey};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::saving;
 
-use crate::handlers::lock_keeper::KeeperDeps;
+use crate::deps::KeeperDeps;
 
 /// Ends the saving of the data that the request names, unless a guardrail forbids that or a name is wrong.
 pub(crate) async fn undo(request: &UndoRequest, deps: &KeeperDeps) -> Result<UndoAnswer> {

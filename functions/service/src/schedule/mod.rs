@@ -1,7 +1,6 @@
 //! The schedules that start the installation, and what they will delete.
 
 mod fates;
-pub(crate) mod origin;
 mod preview;
 mod start;
 mod timeline;

@@ -64,7 +64,7 @@ impl Start {
     /// Fails if the guardrails refuse every start, whichever stacks exist by then. A pause ends, so it does not count.
     pub(super) fn check_guardrails(&self, guardrails: &Guardrails) -> Result<()> {
         check_terms(&self.sweep, guardrails)?;
-        let Some(request) = &self.request else { return guardrails.check_reach(&self.sweep) };
+        let Some(request) = &self.request else { return guardrails.check_reach(self.sweep.name_patterns(), &self.sweep.options) };
         guardrails.check_stack(&request.stack)?;
         guardrails.check_options(&request.stack, &request.options)
     }

@@ -10,7 +10,7 @@ use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file::from_journal;
 use serde_json::{Value, json};
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::tree;
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::neighbours::Tie;
-use ebb_engine::record::Exports;
 use ebb_engine::stack_order::{Edge, Reach};
+use ebb_engine::stored::record::Exports;
 use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::waiting::recorded_reads;
 use ebb_engine::{Graph, Node};

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::waves::with_all_survivors;
 use ebb_model::request::OnlyLeftovers;
 use ebb_model::{Options, Result, Run, RunError, RunResult, StackKey};

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::{Entry, Kind};
-use ebb_engine::retention::causes::disposition::Reasons;
+use ebb_engine::graph::Reasons;
+use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::state::{Doubtful, Journal, is_journal_id};
 use ebb_model::{Result, RunResult, text};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_engine::leftovers::graph;
 use ebb_engine::marks::graph_with_holders;
-use ebb_engine::retention::needs::graph_with_named_needs;
+use ebb_engine::needs::graph_with_named_needs;
 use ebb_engine::waves::disposition;
 use ebb_engine::{Graph, Node, RunRecord};
 use ebb_model::{Result, StateDoc};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::retention::causes::disposition::Reasons;
+use ebb_engine::graph::Reasons;
 use ebb_engine::{Fate, Guardrails, Node, migrate};
 use ebb_model::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_model::id::nesting;

@@ -18,9 +18,8 @@ use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::bucket::retry::retry_transient;
 use serde_json::{Value, json};
 
-use super::{bucket_of, location_of, patience, read};
-use crate::handlers::planner::PlannerDeps;
-use crate::schedule::origin;
+use super::{bucket_of, location_of, origin, patience, read};
+use crate::deps::PlannerDeps;
 use crate::sweep::announced::{Announcement, earlier_sweeps};
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.

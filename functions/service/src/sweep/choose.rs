@@ -25,7 +25,7 @@ use super::previews::PreviewReader;
 use super::problems::Problems;
 use super::{earlier, location_of, open, read, run_of};
 use crate::buckets::read_once::ReadOnce;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::pushes::PushReader;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_engine::needs::graph_with_named_needs;
 use ebb_engine::neighbours::{Seen, Tie, fillers, names_of_others, sharers};
-use ebb_engine::retention::needs::graph_with_named_needs;
 use ebb_engine::sweep::select::Forecast;
 use ebb_engine::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_engine::sweep::{BucketLocation, Location, Losses, Sweep, Tree, is_cut, losses, lost_data};
@@ -15,8 +15,8 @@ use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, at_once};
 
 use super::run_of;
+use crate::deps::PlannerDeps;
 use crate::guardrails::extended_rights::usual_seconds;
-use crate::handlers::planner::PlannerDeps;
 use crate::stack_order::{ordering, see_states};
 use crate::survey::{Survey, tree};
 

@@ -13,6 +13,7 @@ mod earlier;
 pub(crate) mod leftovers;
 mod lost_tags;
 mod new_neighbours;
+pub(crate) mod origin;
 mod patience;
 pub(crate) mod previews;
 pub(crate) mod problems;
@@ -29,7 +30,7 @@ use ebb_model::{Bucket, Caller, Result, Run, RunResult, json};
 pub(crate) use summarize::summarize;
 pub(crate) use wave::{turn, wave};
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// Returns a dry run of this stack in a location, with the sweep's ID, time and options.
 pub(crate) fn run_of(sweep: &Sweep, location: &Location, bucket_location: &BucketLocation, stack: &str, region: &str) -> Run {

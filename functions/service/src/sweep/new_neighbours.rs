@@ -19,7 +19,7 @@ use super::claims::{Candidates, Compared, all_states};
 use super::previews::PreviewReader;
 use super::run_of;
 use crate::buckets::read_once::ReadOnce;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::pushes::PushReader;
 
 /// Returns for each of the `rows` why it waits (`Some`) or is refused (`Err`), and `None` if nothing new stops it. Those that are

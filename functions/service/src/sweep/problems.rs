@@ -12,7 +12,7 @@ use ebb_store::cdkd::state_file;
 use ebb_store::keeps::check_kept;
 use ebb_store::saving::is_saved_stack;
 
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// The states under one prefix.
 pub(crate) struct Problems<'a> {

@@ -16,7 +16,7 @@ use futures::future::join;
 use serde_json::json;
 
 use super::{bucket_of, earlier, patience, read};
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 
 /// Summarizes all locations. One whose objects cannot be read is reported as unreadable.
 pub(crate) async fn summarize(request: &SelectedSweep, deps: &PlannerDeps) -> Result<FinishAnswer, Failure> {

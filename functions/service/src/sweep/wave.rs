@@ -23,8 +23,8 @@ use ebb_store::{at_once, previews};
 
 use super::patience::{FIRST_CALLS, within};
 use super::{bucket_of, location_of, new_neighbours, read};
-use crate::handlers::planner::PlannerDeps;
-use crate::schedule::origin::check_origin;
+use crate::deps::PlannerDeps;
+use crate::sweep::origin::check_origin;
 
 /// Records the results of a group's last wave, and returns the stacks to tear down next. A repeated call returns the same ones.
 pub(crate) async fn wave(request: &WaveRequest, deps: &PlannerDeps) -> Result<WaveAnswer, Failure> {

@@ -1,4 +1,4 @@
-use ebb_engine::record::Ended;
+use ebb_engine::stored::record::Ended;
 use ebb_engine::{Graph, waves};
 use ebb_model::{BucketErrorKind, Run, RunResult};
 use serde_json::{Value, json};

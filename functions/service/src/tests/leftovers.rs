@@ -1,7 +1,7 @@
 //! Whole runs that leave something, with and without `deleteLogs`.
 
 use ebb_api::payload::PlanNext;
-use ebb_engine::leftovers::List;
+use ebb_engine::stored::list::List;
 use ebb_engine::{TaskOutcome, migrate};
 use ebb_model::{BucketErrorKind, Code, Preflight, Run};
 use serde_json::{Value, json};

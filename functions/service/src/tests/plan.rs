@@ -377,7 +377,7 @@ async fn a_run_that_has_ended_cannot_continue() {
     let mut segment = Segment::new(&fixture, run.clone());
     segment.plan().await;
     let mut record = fixture.record(&run);
-    record.ended = Some(ebb_engine::record::Ended { result: RunResult::Interrupted, at: T, message: None });
+    record.ended = Some(ebb_engine::stored::record::Ended { result: RunResult::Interrupted, at: T, message: None });
     fixture.put(&run.key().run_record(&run.run_id), &serde_json::to_string(&record).unwrap());
     stopped(&segment.plan().await, RunResult::LockLost);
 }

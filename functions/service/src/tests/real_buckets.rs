@@ -1,6 +1,6 @@
 //! Tears down the stacks in `tests/states/buckets`, with all files that cdkd keeps beside a state.
 
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_engine::{RunRecord, Status};
 use ebb_model::{Layout, Run, RunResult, StackKey, StateDoc};
 use ebb_store::leftovers;

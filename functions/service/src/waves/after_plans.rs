@@ -19,7 +19,7 @@ use ebb_store::record::next_state::trimmed;
 use ebb_store::{marks, try_at_once};
 
 use crate::buckets::overlay::Overlay;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::marks::what_stays;
 use crate::survey::run_scope;
 

@@ -30,23 +30,16 @@ use ebb_store::record::reconcile::{Files, LastFiles, reconcile};
 use ebb_store::{lock, record};
 
 use crate::advice;
+use crate::deps::{PlannerDeps, Warm};
 use crate::finish::{finish, finish_abandoned, finish_dry_run, finish_planned, mark_removed};
 use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again, old_versions};
 use crate::guardrails::extended_rights;
-use crate::handlers::planner::PlannerDeps;
 use crate::marks::{remember, stale_marks, what_stays};
 use crate::neighbours::Neighbourhood;
 use crate::pushes::check_under_lock;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, run_scope, survey_without};
-
-/// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
-#[derive(Default)]
-pub(crate) struct Warm {
-    run_id: String,
-    files: Files,
-}
 
 /// How old the reading of the locks may be when the run ends, in milliseconds. After that, they are read again.
 const LOCK_AGE: Millis = 5_000;

@@ -1,7 +1,7 @@
 //! Updates a stack's rollback journal while a run deletes the resources that only the journal records.
 
 use ebb_engine::RunRecord;
-use ebb_engine::record::journal::journal_after;
+use ebb_engine::stored::record::journal::journal_after;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::{Bucket, Clock, Result, RunResult, StackKey, StateDoc};
 

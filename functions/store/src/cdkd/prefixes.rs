@@ -6,7 +6,8 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::StateSummary;
-use ebb_engine::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
+use ebb_engine::guardrails::IgnoredPrefixes;
+use ebb_engine::neighbours::prefixes::{can_have_states, prefix_of};
 use ebb_engine::neighbours::shown_prefix;
 use ebb_model::cdkd::keys::{StateKey, is_in_stack_folder, parse_state_key};
 use ebb_model::cdkd::state::detached::may_be_detached;

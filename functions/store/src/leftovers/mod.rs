@@ -8,8 +8,9 @@ pub mod still_left;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ebb_engine::leftovers::{Entry, List, ListError, Update};
+use ebb_engine::leftovers::Update;
 use ebb_engine::marks::changes;
+use ebb_engine::stored::list::{Entry, List, ListError};
 use ebb_engine::{Guardrails, RunRecord, migrate};
 use ebb_model::cdkd::keys::leftovers_folder;
 use ebb_model::{

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::leftovers::{Entry, Life, Lives};
+use ebb_engine::leftovers::Lives;
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::saved_rows::Life;
 use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Put, Result, RunError, RunResult, StackKey, When, text};
 
 use crate::bucket::if_unchanged::{ChangeError, Edit, Update};

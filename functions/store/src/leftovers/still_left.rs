@@ -2,9 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use ebb_engine::leftovers::{Entry, Kind, LOG_GROUP, LogOwner};
-use ebb_engine::neighbours::prefixes::IgnoredPrefixes;
+use ebb_engine::guardrails::IgnoredPrefixes;
+use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::cdkd::identity::{Hash, Identity, identities};
+use ebb_model::log_groups::{LOG_GROUP, LogOwner};
 use ebb_model::{Bucket, BucketError, Layout, Millis, StackKey, StackRef, StateDoc};
 
 use crate::cdkd::prefixes::{AllStates, Prefixes};

@@ -4,8 +4,8 @@ mod changes;
 pub mod retained;
 
 pub use changes::{end_after_deletes, end_for_leftovers, write, write_retained};
-use ebb_engine::marks::holder::{Holder, Mark};
 use ebb_engine::migrate;
+use ebb_engine::stored::mark::{Holder, Mark};
 use ebb_model::{Bucket, Clock, Result, RunResult, text};
 
 use crate::bucket::if_unchanged::{ChangeError, Edit, Update};

@@ -5,12 +5,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::Node;
+use ebb_engine::graph::Reasons;
 pub use ebb_engine::marks::Spared;
-use ebb_engine::marks::holder::{Gone, Holder};
+use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::{FoundMark, MarkedLogs, choices};
-use ebb_engine::retention::causes::disposition::Reasons;
-use ebb_engine::retention::needs::emptied_elsewhere;
+use ebb_engine::needs::emptied_elsewhere;
+use ebb_engine::stored::mark::Holder;
 use ebb_model::cdkd::keys::retained_mark;
 use ebb_model::{Bucket, BucketErrorKind, Result, Run};
 

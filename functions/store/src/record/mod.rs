@@ -8,7 +8,7 @@ pub mod results;
 
 use std::collections::BTreeSet;
 
-use ebb_engine::record::RecordError;
+use ebb_engine::stored::record::RecordError;
 use ebb_engine::{RunRecord, migrate};
 use ebb_model::id::execution::is_run_id;
 use ebb_model::{Bucket, Clock, Result, Run, RunResult};

@@ -1,7 +1,7 @@
 //! Says what a state is after a step of its run, and whether that step writes it. The same state and record always give the same
 //! bytes, so that a repeated call recognises its own write.
 
-use ebb_engine::record::PlanNext;
+use ebb_engine::stored::record::PlanNext;
 use ebb_engine::{Fate, RunRecord};
 use ebb_model::text::digest;
 use ebb_model::{Layout, StackKey, StateDoc};

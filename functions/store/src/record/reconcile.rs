@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use ebb_engine::RunRecord;
 use ebb_engine::leftovers::Lives;
-use ebb_engine::record::StateDigests;
+use ebb_engine::stored::record::StateDigests;
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::text::digest;
 use ebb_model::{Bucket, Clock, Layout, Result, RunError, RunResult, StackKey, StateDoc};

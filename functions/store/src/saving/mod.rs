@@ -9,12 +9,12 @@ mod undo;
 use std::collections::BTreeMap;
 
 use ebb_api::leftovers::dismiss::Dismissed;
-use ebb_engine::leftovers::Entry;
+use ebb_engine::guardrails::IgnoredPrefixes;
 use ebb_engine::marks::changes;
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
-use ebb_engine::neighbours::prefixes::IgnoredPrefixes;
 use ebb_engine::saving::{Among, NamedData, SavedData, StackRecords};
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::mark::Holder;
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::id::nesting;
 use ebb_model::request::saving::{Risk, Saving};

@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 
 use ebb_api::saving::saved::SavedInStack;
-use ebb_engine::marks::holder::{Gone, Holder};
+use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::restore::since::Since;
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Node, migrate};
 use ebb_model::{Bucket, Layout, Result, Run, StackKey, StackRef, StateDoc, root_of};
 

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::saving::UndoAnswer;
 use ebb_engine::Node;
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::saving::{Choices, FoundChoice, NamedData, StackRecords};
+use ebb_engine::stored::mark::Holder;
 use ebb_model::request::flags::verbatim;
 use ebb_model::{Result, Run, text};
 

@@ -1,7 +1,7 @@
 //! A saving counts until the delete begins.
 
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Node, TaskOutcome};
 use ebb_model::{Code, Layout, Progress, Run, StateDoc, run_id};
 use ebb_store::marks;

@@ -1,7 +1,7 @@
 //! Right before it deletes a leftover, the worker reads the list again and asks AWS who else has it.
 
 use ebb_engine::TaskOutcome;
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::provider::standing::Standing;
 use ebb_model::request::OnlyLeftovers;

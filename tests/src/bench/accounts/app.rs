@@ -188,26 +188,19 @@ impl App {
         let (guardrails, began) = (self.guardrails.clone(), clock.now());
         let answer = match name {
             "planner" => {
-                ebb_service::handlers::planner::handle(
-                    read(payload)?,
-                    &ebb_service::handlers::planner::PlannerDeps::new(services, guardrails),
-                )
-                .await
+                ebb_service::handlers::planner::handle(read(payload)?, &ebb_service::deps::PlannerDeps::new(services, guardrails))
+                    .await
             }
             "worker" => {
                 let deps = ebb_worker::Deps { services, providers: self.providers.clone(), guardrails };
                 ebb_worker::answer(read(payload)?, &deps).await
             }
             "lock-keeper" => {
-                let deps = ebb_service::handlers::lock_keeper::KeeperDeps {
-                    services,
-                    guardrails,
-                    home_region: Some("us-east-1".to_owned()),
-                };
+                let deps = ebb_service::deps::KeeperDeps { services, guardrails, home_region: Some("us-east-1".to_owned()) };
                 ebb_service::handlers::lock_keeper::handle(read(payload)?, &deps).await
             }
             _ => {
-                let deps = ebb_service::handlers::finalizer::FinalizerDeps {
+                let deps = ebb_service::deps::FinalizerDeps {
                     services,
                     app: "ebb".to_owned(),
                     history_days: 365,

@@ -64,11 +64,8 @@ pub(super) async fn dismiss(app: &App, stack: &str) -> Result<(), Failure> {
     let Leftovers { leftovers, .. } = leftovers(app, Some(stack), Dates::Omitted).await?;
     let entries = leftovers.iter().map(|left| left.entry.key()).collect();
     let request = DismissRequest { place: Place::default(), stack: leftovers[0].stack.clone(), entries };
-    let keeper = ebb_service::handlers::lock_keeper::KeeperDeps {
-        services: app.services.clone(),
-        guardrails: app.guardrails.clone(),
-        home_region: None,
-    };
+    let keeper =
+        ebb_service::deps::KeeperDeps { services: app.services.clone(), guardrails: app.guardrails.clone(), home_region: None };
     let answer = ebb_service::handlers::lock_keeper::handle(KeeperRequest::Dismiss(request), &keeper).await?;
     if answer["dismissed"] == leftovers.len() {
         Ok(())

@@ -8,7 +8,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_model::{Millis, StackKey};
 use serde_json::{Map, Value, json};
 use tokio::runtime::{Builder, Runtime};

@@ -104,7 +104,7 @@ async fn ask(fixture: &Fixture, of: &str, question: Value) -> BTreeMap<String, N
 /// Runs the planner's steps of a sweep that starts `at` this time. Returns the chosen stacks as its selection has them.
 pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, at: Millis) -> Vec<Value> {
     let services = Services { clock: Arc::new(VirtualClock::starting_at(at)), ..fixture.deps.services.clone() };
-    let planner = ebb_service::handlers::planner::PlannerDeps::new(services, fixture.deps.guardrails.clone());
+    let planner = ebb_service::deps::PlannerDeps::new(services, fixture.deps.guardrails.clone());
     let step = async |request| Box::pin(ebb_service::handlers::planner::handle(request, &planner)).await.unwrap();
     let execution = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:{name}");
     let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &execution, at, "cdkd").unwrap();

@@ -8,7 +8,7 @@ use std::time::Duration;
 use ebb_api::list::{ListedStack, Next, Stacks};
 use ebb_api::query::Installation;
 use ebb_engine::keeps::Kept;
-use ebb_engine::record::{Ended, RECORD_VERSION};
+use ebb_engine::stored::record::{Ended, RECORD_VERSION};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::{Bucket, End, Put, RunResult, When};

@@ -7,7 +7,6 @@ mod names;
 
 use ebb_model::Row;
 use ebb_model::cdkd::id_case::folded;
-pub(crate) use name_starts::NameStarts;
 use names::InstallationNames;
 use serde_json::Value;
 
@@ -164,6 +163,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::stored::summary::NameStarts;
 
     fn reason(resource_type: &str, physical_id: &str, properties: Value) -> Option<&'static str> {
         let own = SelfProtection {

@@ -3,14 +3,12 @@
 //! The index cannot have the answer, because a parameter can change while the state does not. It has hashes of how names begin:
 //! `ebb` for the function `ebb-worker`, and `team` for the topic `team-alerts`.
 
-use std::collections::BTreeSet;
-
 use ebb_model::Row;
 use ebb_model::cdkd::identity::{Hash, hash};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{SelfProtection, function_name, last};
+use crate::stored::summary::NameStarts;
 
 /// The properties that [`SelfProtection::reason`] compares.
 const PROPERTIES: [&str; 14] = [
@@ -33,10 +31,6 @@ const PROPERTIES: [&str; 14] = [
 const STATE_KEY: &str = "the key of the state";
 /// The default bucket for the code begins like this under any name of the installation.
 const CODE_BUCKET: &str = "ebb-artifacts";
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct NameStarts(BTreeSet<Hash>);
 
 impl NameStarts {
     /// Hashes how the row's physical ID and the names in its `PROPERTIES` begin.

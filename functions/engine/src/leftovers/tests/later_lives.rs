@@ -1,6 +1,7 @@
 //! What a later life of a stack changes in the entries of an earlier one.
 
 use super::*;
+use crate::stored::list::{Entry, Facts, LeftBy, Undeployed};
 
 const BUCKET: &str = "AWS::S3::Bucket";
 

@@ -1,11 +1,13 @@
 //! Which log groups a run lists, and which option deletes each.
 
 use ebb_model::Run;
+use ebb_model::log_groups::LOG_GROUP;
 use serde_json::{Value, json};
 
 use super::{DAY, ended, row, run};
-use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy, List, Update};
+use crate::leftovers::Update;
 use crate::log_groups::made_by_aws::LogFate;
+use crate::stored::list::{Entry, Kind, LeftBy, List};
 
 const INSIGHTS: &str = "/aws/ecs/containerinsights/web/performance";
 const AUDIT: &str = "/aws/rds/cluster/db/audit";

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{FinalSnapshot, Layout, Run, StateDoc};
 use serde_json::{Value, json};
 
 use super::link::{resource_link, snapshot_link};
 use super::*;
-use crate::log_groups::made_by_aws::{LogFate, LogGroup};
-use crate::marks::holder::Holder;
+use crate::log_groups::made_by_aws::LogFate;
+use crate::stored::list::{Kind, List, ListError};
+use crate::stored::mark::Holder;
+use crate::stored::record::{LogGroup, Traces};
 use crate::{Graph, Node, RunRecord, Status, migrate, waves};
 
 mod later_lives;

@@ -8,9 +8,10 @@ use std::borrow::Cow;
 
 use ebb_model::Row;
 
-use super::{Holder, hashes};
-use crate::leftovers::Entry;
-use crate::record::same::{Known, Likeness, Sameness, main_type};
+use super::hashes;
+use crate::same::{Known, Likeness, Sameness, main_type};
+use crate::stored::list::Entry;
+use crate::stored::mark::Holder;
 
 /// Says how a resource relates to the one that an entry of a mark means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,13 +1,14 @@
 //! Pins what each sort of entry answers. These answers decide whether saved data survives.
 
 use ebb_model::cdkd::state::bare_row;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Row, Run};
 use serde_json::json;
 
-use super::{Holder, HolderKind, UnreadMark};
-use crate::leftovers::{Entry, LOG_GROUP};
 use crate::marks::holder::Gone;
 use crate::marks::{FoundMark, Spared};
+use crate::stored::list::Entry;
+use crate::stored::mark::{Holder, HolderKind, UnreadMark};
 use crate::{Node, migrate};
 
 const REGION: &str = "us-east-1";

@@ -1,53 +1,7 @@
 //! Works out what an entry of a mark means. The stored form spreads that over several fields, so that older versions of Ebb can
 //! read it.
 
-use serde::{Deserialize, Serialize};
-
-use super::needs::FoundAs;
-use super::{Holder, HolderKind};
-
-// The stored form has these in place of a resource type. No resource has such a type, so an older Ebb takes none of them for a need.
-const RETAINED_DATA: &str = "Ebb::RetainedData";
-const RETAINED_LOGS: &str = "Ebb::RetainedLogs";
-const UNREAD_STACK: &str = "Ebb::Unread";
-
-/// Says what an entry is about. A mark stores it as `markedType`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Option<String>", into = "Option<String>")]
-pub(super) enum MarkedType {
-    /// Whatever has the mark. That holds for the need of a key, for a choice, and for each entry before version 4.
-    #[default]
-    Any,
-    /// The resource of this type, and no other one with the same mark.
-    Type(String),
-    RetainedData,
-    RetainedLogs,
-    UnreadStack,
-}
-
-impl From<Option<String>> for MarkedType {
-    fn from(marked_type: Option<String>) -> MarkedType {
-        match marked_type.as_deref() {
-            None => MarkedType::Any,
-            Some(RETAINED_DATA) => MarkedType::RetainedData,
-            Some(RETAINED_LOGS) => MarkedType::RetainedLogs,
-            Some(UNREAD_STACK) => MarkedType::UnreadStack,
-            Some(name) => MarkedType::Type(name.to_owned()),
-        }
-    }
-}
-
-impl From<MarkedType> for Option<String> {
-    fn from(marked_type: MarkedType) -> Option<String> {
-        match marked_type {
-            MarkedType::Any => None,
-            MarkedType::Type(name) => Some(name),
-            MarkedType::RetainedData => Some(RETAINED_DATA.to_owned()),
-            MarkedType::RetainedLogs => Some(RETAINED_LOGS.to_owned()),
-            MarkedType::UnreadStack => Some(UNREAD_STACK.to_owned()),
-        }
-    }
-}
+use crate::stored::mark::{FoundAs, Holder, HolderKind, MarkedType};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Meaning {

@@ -1,10 +1,4 @@
-//! A mark is an object in the state bucket that says why a resource stays, when no state shows that any more. It has names, types
-//! and IDs, but no property values.
-//!
-//! For example, a preview retains its table, which a key of the stack `Keys` encrypts. The preview's teardown adds the table to
-//! the mark of that key. A teardown of `Keys` reads the mark and retains the key. Each entry of a mark is a [`Holder`]: a
-//! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
-//! resource is gone, and deletes the mark with its last entry.
+//! Makes the entries of [marks](crate::stored::mark), and says what each stands for and when it ends.
 
 mod about;
 #[cfg(test)]
@@ -18,164 +12,28 @@ mod saved;
 
 use std::collections::BTreeSet;
 
-use ebb_model::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
+use ebb_model::cdkd::identity::{identity_hashes as hashes, unique_id};
 use ebb_model::cdkd::state::bare_row;
 use ebb_model::id::nesting;
 use ebb_model::provider::snapshot;
-use ebb_model::{CallbackContext, ProvisionedBy, RequestOption, Row, Run, StackKey, json, root_of, text};
-use meaning::MarkedType;
+use ebb_model::{CallbackContext, RequestOption, Row, Run, StackKey, root_of, text};
 pub(crate) use meaning::{Chosen, Meaning};
 pub use needs::Question;
-use needs::{FoundAs, replica_regions};
-pub use other_copies::OtherCopies;
+use needs::replica_regions;
 pub use retention::outlasts_other_stacks;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::leftovers::{Entry, LeftoversOfRun};
-use crate::record::same::Sameness;
+use crate::same::Sameness;
+use crate::stored::list::Entry;
+use crate::stored::mark::{FoundAs, Holder, HolderKind};
+use crate::stored::record::LeftoversOfRun;
 use crate::{Node, TaskResult};
 
-pub(crate) const MARK_VERSION: u64 = 4;
 /// The `why` of an entry for `retainResources`.
 const REQUESTED: &str = "retainResources named it";
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Mark {
-    mark_version: u64,
-    pub holders: Vec<Holder>,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum HolderKind {
-    /// `retainResources` or `ebb save` has named the marked resource itself.
-    Request,
-    /// Someone has dismissed the marked resource in a list of leftovers.
-    Dismissal,
-    /// The holder is a resource whose data needs the marked one, such as a retained table in the mark of its key. Its data is
-    /// deleted with it.
-    Resource,
-    /// The holder is a resource of a stack that is gone. It stays, and does not work without the marked one.
-    Dependent,
-    /// The holder is data whose delete Ebb cannot see, such as a snapshot, or whatever a mark of version 1 was for.
-    #[default]
-    Lasting,
-}
-
-impl HolderKind {
-    /// Says whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
-    pub fn is_choice(self) -> bool {
-        matches!(self, HolderKind::Request | HolderKind::Dismissal)
-    }
-}
-
-#[serde_with::apply(_ => #[serde(skip_serializing_if = "json::is_default")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct Holder {
-    #[serde_with(skip_apply)]
-    pub kind: HolderKind,
-    /// This sentence tells a person why the marked resource stays.
-    pub why: String,
-    /// Names the holder as `stack/LogicalId`.
-    pub id: String,
-    /// The state prefix of the holder's stack. Only entries of version 1 lack it, so `None` also identifies those.
-    prefix: Option<String>,
-    pub region: String,
-    pub(crate) run_id: String,
-    #[serde(rename = "type")]
-    pub(crate) resource_type: String,
-    pub(crate) physical_id: String,
-    provisioned_by: ProvisionedBy,
-    /// These hashes tell the holder from another resource with the same ID, such as the stage `prod` of another API.
-    identities: BTreeSet<Hash>,
-    /// An ID that AWS never uses again, if the record had one.
-    unique_id: Option<String>,
-    /// Names the stack whose list of leftovers has the holder. `None` before version 3.
-    list: Option<String>,
-    /// For a need, this says that the holder lies in the marked network or container, which then stays in its state and does not
-    /// become a leftover. For a request, it says that someone has saved the nested stack of the marked data.
-    pub is_inside: bool,
-    /// In the mark of an alias, this has the ID of the key that had the alias, once a teardown has seen it.
-    pub key: Option<String>,
-    /// In the mark of an alias, this lists the regions in which the holder may use an alias of that name. Empty before version 4.
-    alias_regions: BTreeSet<String>,
-    marked_type: MarkedType,
-    found_as: FoundAs,
-    /// If this is set, the entry counts only once someone dismisses the holder. A dismissal reads no state and cannot work out
-    /// what its resource needs, so a run writes the entry in advance.
-    awaits_dismissal: bool,
-    /// One entry stands for the snapshots or backups that several runs have left of a resource. This is the first of those runs,
-    /// and `run_id` is the last.
-    first_run_id: Option<String>,
-    /// Lists the other regions in which the holder has data.
-    replicas: BTreeSet<String>,
-    #[serde_with(skip_apply)]
-    #[serde(skip)]
-    is_unread: bool,
-}
-
-/// Says why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UnreadMark {
-    #[error("a newer version of Ebb has noted that it must stay")]
-    Newer,
-    #[error("Ebb cannot read its note on why it must stay")]
-    Malformed,
-}
-
-impl Default for Mark {
-    fn default() -> Self {
-        Mark { mark_version: MARK_VERSION, holders: Vec::new() }
-    }
-}
-
-impl Mark {
-    /// Returns the mark with the version number that this release writes.
-    pub fn in_todays_version(self) -> Mark {
-        Mark { mark_version: MARK_VERSION, ..self }
-    }
-
-    /// Adds an entry. If the mark already has one with the same facts, that one gets the later run's ID. Its fingerprint then
-    /// changes, so a run that has found the earlier resource [`Gone`] cannot remove the renewed entry.
-    pub fn add(&mut self, new: &Holder) {
-        match self.holders.iter_mut().find(|known| known.facts() == new.facts()) {
-            Some(known) => {
-                if new.run_id > known.run_id {
-                    known.why.clone_from(&new.why);
-                }
-                known.run_id = known.run_id.clone().max(new.run_id.clone());
-                known.first_run_id = known.first_run_id.clone().min(new.first_run_id.clone());
-            }
-            None => self.holders.push(new.clone()),
-        }
-    }
-}
-
 impl Holder {
-    /// Makes an entry that has only the sentence `why`. It names no resource, so no answer of AWS can end it.
-    pub fn lasting(why: &str) -> Holder {
-        Holder { why: why.to_owned(), ..Holder::default() }
-    }
-
-    /// Returns the entry without its runs and its sentence, which a later version may word differently. An entry of version 1 can
-    /// have nothing but its sentence.
-    fn facts(&self) -> Holder {
-        let why = if self.prefix.is_none() { self.why.clone() } else { String::new() };
-        Holder { why, run_id: String::new(), first_run_id: None, ..self.clone() }
-    }
-
-    /// Makes the entry that stands for all entries of a mark that Ebb cannot read.
-    pub fn unread(why: UnreadMark) -> Holder {
-        Holder { is_unread: true, ..Holder::lasting(&why.to_string()) }
-    }
-
-    pub fn is_unread(&self) -> bool {
-        self.is_unread
-    }
-
     /// Makes the entry which says that `retainResources` has named `node`.
     pub fn request(run: &Run, node: &Node) -> Holder {
         Holder::new(HolderKind::Request, run, node, REQUESTED)
@@ -354,6 +212,7 @@ impl Gone {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stored::mark::Mark;
 
     #[test]
     fn an_entry_in_other_words_is_the_same_entry() {

@@ -4,11 +4,11 @@
 //! write of the mark, so the dismissal was not about this table.
 
 use ebb_model::cdkd::unique_id::agree;
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Current, Millis, Row};
 
-use super::{Holder, HolderKind};
 use crate::Node;
-use crate::leftovers::LOG_GROUP;
+use crate::stored::mark::{Holder, HolderKind};
 
 /// S3 dates an object in whole seconds.
 const S3_ROUNDING: Millis = 1_000;

@@ -2,22 +2,11 @@
 //! tell when the last one is gone.
 
 use ebb_model::{Row, Run};
-use serde::{Deserialize, Serialize};
 
-use super::meaning::MarkedType;
-use super::needs::{FoundAs, replica_regions};
-use super::{Holder, HolderKind};
+use super::needs::replica_regions;
 use crate::Node;
-
-/// Says what a check has found of the snapshots and backups that outlive a resource, unless AWS has said that there are none.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub enum OtherCopies {
-    Exist,
-    /// AWS has refused the question, or Ebb has not read its list to the end.
-    Unknown,
-}
+use crate::stored::mark::{FoundAs, Holder, HolderKind, MarkedType};
+use crate::stored::record::OtherCopies;
 
 impl OtherCopies {
     /// Tells a person why a key stays for the snapshots or backups of the resource `id`.

@@ -1,12 +1,13 @@
 //! Makes and reads the entry of a mark which says that a stack has retained the marked data. That stack's list says it first. The
 //! mark takes over when the data leaves the list because another stack has adopted it.
 
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Run, StackKey};
 
-use super::meaning::MarkedType;
-use super::{Holder, HolderKind, Meaning};
-use crate::leftovers::{Entry, Kind, LOG_GROUP, LeftBy};
-use crate::record::same::{Known, Sameness};
+use super::Meaning;
+use crate::same::{Known, Sameness};
+use crate::stored::list::{Entry, Kind, LeftBy};
+use crate::stored::mark::{Holder, HolderKind, MarkedType};
 use crate::{Node, RunRecord, Status};
 
 const WHY: &str = "its stack has retained it";

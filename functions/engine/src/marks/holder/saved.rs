@@ -7,10 +7,10 @@ use ebb_model::id::execution::run_id;
 use ebb_model::id::nesting;
 use ebb_model::{ResourceId, Run, StackKey, text};
 
-use super::needs::FoundAs;
-use super::{Chosen, Holder, HolderKind, Meaning};
+use super::{Chosen, Meaning};
 use crate::Node;
-use crate::leftovers::Entry;
+use crate::stored::list::Entry;
+use crate::stored::mark::{FoundAs, Holder, HolderKind};
 
 const SAVED: &str = "someone has saved it";
 

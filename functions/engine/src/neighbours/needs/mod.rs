@@ -12,30 +12,12 @@ use serde_json::Value;
 use super::exports::written_by;
 use super::logins::Logins;
 use super::notifications::Entries;
+use crate::needs::between::How;
 use crate::references::{Evidence, GrantedPattern, IdentifierIndex, Reference, Sense, says_where};
 use crate::{Fate, Node};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
 const ZONE: &str = "AWS::Route53::HostedZone";
-
-/// How a neighbour names a resource. A later variant counts more.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum How {
-    /// It only watches or admits it.
-    Watches,
-    /// Only the policy of a role, a user or a group names it.
-    Policy,
-    /// Another property names it.
-    Property,
-    /// It is the key or the password of the neighbour's data.
-    DataKey,
-    /// The neighbour has entries in the notifications that the resource's handler would remove.
-    Notifications,
-    /// The neighbour records something in it.
-    Contents,
-    /// It is the key that encrypts the neighbour's state.
-    StateKey,
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Use {
@@ -114,7 +96,7 @@ pub struct Needable {
     region: String,
     /// The helpers (`stack/LogicalId`) that the run would call, with the notifications that they remove.
     notifications: Vec<(String, Entries)>,
-    /// See [`crate::record::Exports::outputs`].
+    /// See [`crate::stored::record::Exports::outputs`].
     outputs: BTreeMap<String, BTreeSet<String>>,
 }
 

@@ -3,7 +3,7 @@
 use ebb_model::{Caution, Code};
 
 use super::plan_state::PlanState;
-use crate::log_groups::made_by_aws::WhyLogsStay;
+use crate::stored::record::WhyLogsStay;
 use crate::{ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// Retains two kinds of remnants if their provider skips them: cdkd's stack for `cfn-signal`, and a create request that Cloud

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use ebb_model::Code;
 
-use crate::record::Existence;
-use crate::retention::needs::{Link, Links};
+use crate::needs::{Link, Links};
+use crate::stored::record::Existence;
 use crate::{Graph, ResourceRecord, Status};
 
 /// Lets the first wave ask whether a retained resource still exists, if it uses a network that the run would delete, can lie in a

@@ -10,7 +10,7 @@
 use ebb_model::{Code, RequestOption};
 
 use super::plan_state::PlanState;
-use crate::retention::needs::{Cause, HowItStays, Link, Survivor, walk};
+use crate::needs::{Cause, HowItStays, Link, Survivor, walk};
 use crate::{ResourceRecord, Status};
 
 /// Retains each resource whose check has answered with one of the three codes. Returns whether it has retained anything. For

@@ -4,17 +4,13 @@
 //! For example, the request has `deleteRetained`, and names a table in `retainResources`. The table and its key both have the
 //! policy `Retain`. `deleteRetained` would delete the key, but spares it because the table needs it.
 
-use std::collections::BTreeMap;
-
 use ebb_model::{Code, ResourceId, Run};
 
-use crate::graph::fate::{Fate, Retention, spared_by_type};
+use crate::graph::Reasons;
+use crate::graph::fate::{Fate, Retention, released, spared_by_type};
 use crate::marks::Spared;
-use crate::retention::needs::{Cause, HowItStays, Link, Links, Stay, Survivor, walk};
+use crate::needs::{Cause, HowItStays, Link, Links, Stay, Survivor, walk};
 use crate::{Node, RunRecord, Status};
-
-/// Maps each resource (`stack/LogicalId`) that has to stay to the reason.
-pub type Reasons = BTreeMap<String, String>;
 
 /// Gives each node its fate, before the first plan. `emptiers` are the handlers that could empty a chosen resource outside the
 /// run.
@@ -92,21 +88,6 @@ pub fn restore(nodes: &mut [Node], record: &RunRecord) {
             _ => Fate::from_record(&record.run, &node.stack, &node.row),
         };
     }
-}
-
-/// Returns the nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them
-/// does.
-pub(crate) fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
-    if !run.options.delete_retained {
-        return Vec::new();
-    }
-    let by_policy = |node: &Node| Fate::recorded(&node.row).is_retained();
-    let retained_stacks: Vec<&Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && by_policy(node)).collect();
-    let is_released = |node: &Node| {
-        (by_policy(node) || retained_stacks.iter().any(|stack| stack.encloses(&node.stack)))
-            && Fate::from_record(run, &node.stack, &node.row).is_deleted()
-    };
-    (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
 }
 
 /// Returns what stays with the resources that the request names, and which of the `released` nodes a retained resource needs,

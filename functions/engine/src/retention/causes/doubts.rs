@@ -8,13 +8,15 @@ use std::collections::BTreeMap;
 
 use ebb_catalog::parts::is_store;
 use ebb_model::cdkd::history::{History, PastRun};
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Code, Millis, RequestOption, Row, Run, StateDoc, text};
 
-use super::disposition::{Reasons, released};
 use super::whole;
-use crate::leftovers::LOG_GROUP;
+use crate::graph::Reasons;
+use crate::graph::fate::released;
+use crate::marks::key_holders::outside_key_holders;
+use crate::needs::own_keys;
 use crate::neighbours::shared_with_accounts;
-use crate::retention::needs::{outside_key_holders, own_keys};
 use crate::{Fate, Graph, Node, RunRecord, Status};
 
 /// From this version of its schema on, cdkd records a `DeletionPolicy` in a state.

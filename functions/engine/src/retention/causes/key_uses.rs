@@ -8,10 +8,10 @@ use ebb_model::{Caution, Code, Preflight, RequestOption};
 
 use super::plan_state::PlanState;
 use super::shared::is_shared;
-use crate::leftovers::Entry;
 use crate::marks::{key_name, reaches};
-use crate::record::key_use::KeyUse;
-use crate::retention::needs::why_copy_stays;
+use crate::needs::why_copy_stays;
+use crate::stored::list::Entry;
+use crate::stored::record::KeyUse;
 use crate::{Node, RunRecord, Status, TaskResult};
 
 /// Orders the delete of each key after the resources whose data its check has found it to encrypt. The template may not show that

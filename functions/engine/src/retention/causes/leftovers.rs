@@ -1,5 +1,5 @@
 //! In a run with `onlyLeftovers`, a check such as that for deletion protection does not refuse the run. Only that one leftover
-//! stays, together with what it needs according to `retention::needs`.
+//! stays, together with what it needs according to `crate::needs`.
 //!
 //! For example, a list has a table with deletion protection, its key, and a log group. The table and the key stay in the list,
 //! and the log group is deleted.
@@ -9,11 +9,11 @@ use std::collections::{BTreeSet, HashMap};
 use ebb_model::{Code, Millis, Preflight, Reason, RequestOption, text};
 
 use super::plan_state::PlanState;
-use crate::leftovers::Entry;
+use crate::critical_path::CriticalPath;
+use crate::needs::{Cause, Link, Survivor, follows, steps, why_copy_stays};
 use crate::neighbours::{Need, NeighbourVerdict};
-use crate::record::Existence;
-use crate::record::critical_path::CriticalPath;
-use crate::retention::needs::{Cause, Link, Survivor, follows, steps, why_copy_stays};
+use crate::stored::list::Entry;
+use crate::stored::record::Existence;
 use crate::{ResourceRecord, RunRecord, Status, TaskResult};
 
 /// The time of a state can be this much too early, because S3 dates an object in whole seconds.

@@ -1,12 +1,12 @@
 //! Decides which resources of a run stay for a cause of their own, and which cause wins. What has to stay *with* such a resource
-//! is the question of [`super::needs`], which most causes call. `docs/guide/what-gets-deleted.md` tells users the results.
+//! is the question of [`crate::needs`], which most causes call. `docs/guide/what-gets-deleted.md` tells users the results.
 //!
 //! A resource has one status and one reason, so the first cause that fits wins. These are all causes, in their order:
 //!
 //! | when | cause | where |
 //! | --- | --- | --- |
 //! | before the first record | the request, an earlier choice, the `DeletionPolicy` | [`disposition`] |
-//! | with the first record | what these, and final snapshots, need in their own stack | [`super::needs`] |
+//! | with the first record | what these, and final snapshots, need in their own stack | [`crate::needs`] |
 //! | [`Causes::apply`] | for a leftover: its entry, its marks and other lists | [`ChosenLeftovers`] |
 //! | | for a leftover: a state records or needs it | [`leftovers`] |
 //! | | another stack records it | [`shared`] |
@@ -45,14 +45,14 @@ pub mod retained_elsewhere;
 pub(crate) mod shared;
 mod whole;
 
-use disposition::Reasons;
 use ebb_model::text;
 use plan_state::PlanState;
 
+use crate::critical_path::CriticalPath;
+use crate::graph::Reasons;
 use crate::leftovers::choice::ChosenLeftovers;
 use crate::marks::{MarkedNeed, retain_for_holders, retain_for_marks};
 use crate::neighbours::{Need, Needable, NeighbourVerdict};
-use crate::record::critical_path::CriticalPath;
 use crate::{Graph, RunRecord, TaskResult};
 
 /// Holds what the state bucket says about the resources of a run, apart from their own records.

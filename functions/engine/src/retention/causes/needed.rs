@@ -10,8 +10,8 @@ use ebb_model::Caution;
 
 use super::blocking_survivors;
 use crate::marks::Spared;
+use crate::needs::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
 use crate::neighbours::{Need, NeighbourVerdict};
-use crate::retention::needs::{Cause, Ending, Links, NeededSurvivor, Survivor, retain_with};
 use crate::{Graph, RunRecord};
 
 /// At most this many resources get a warning that they stay for another stack. The report has all of them.

@@ -5,9 +5,9 @@ use ebb_model::{Caution, Code, RequestOption, ResourceId};
 
 use super::plan_state::PlanState;
 use super::shared::is_shared;
-use crate::marks::holder::OtherCopies;
 use crate::marks::key_name;
-use crate::retention::needs::keys_of_copies;
+use crate::needs::keys_of_copies;
+use crate::stored::record::OtherCopies;
 use crate::{Node, Status, TaskResult};
 
 /// Records which snapshots and backups the checks of the wave `asked` have found, and retains their keys. Returns whether it has

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use ebb_model::Reason;
 use ebb_model::provider::blockers::LONGEST_WAIT;
 
-use crate::record::critical_path::CriticalPath;
-use crate::retention::needs::Links;
+use crate::critical_path::CriticalPath;
+use crate::needs::Links;
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
 /// Holds the run record and the graph while the planner changes the statuses of resources.

@@ -11,12 +11,13 @@ use ebb_catalog::is_custom_resource;
 use ebb_model::id::nesting;
 use ebb_model::{Run, StackKey, root_of, text};
 
-use super::disposition::Reasons;
 use super::whole;
-use crate::leftovers::List;
-use crate::marks::holder::{Holder, outlasts_other_stacks};
-use crate::record::same::{Known, Sameness};
-use crate::retention::needs::{EmptiedElsewhere, emptied_elsewhere};
+use crate::graph::Reasons;
+use crate::marks::holder::outlasts_other_stacks;
+use crate::needs::{EmptiedElsewhere, emptied_elsewhere};
+use crate::same::{Known, Sameness};
+use crate::stored::list::List;
+use crate::stored::mark::Holder;
 use crate::{Fate, Graph, Guardrails, Node, RunRecord};
 
 /// Judges the data of a run by what other stacks have retained.

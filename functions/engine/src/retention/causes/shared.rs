@@ -15,10 +15,10 @@ use ebb_model::cdkd::bucket_folder::DEPLOYMENT;
 use ebb_model::{Code, text};
 
 use super::plan_state::PlanState;
+use crate::critical_path::CriticalPath;
+use crate::needs::{Cause, Ending, HowItStays, Links, NeededSurvivor, Survivor, retain_with, walk};
 use crate::neighbours::Neighbour;
-use crate::record::critical_path::CriticalPath;
-use crate::record::{Shared, SharedStage};
-use crate::retention::needs::{Cause, Ending, HowItStays, Links, NeededSurvivor, Survivor, retain_with, walk};
+use crate::stored::record::{Shared, SharedStage};
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has

@@ -3,11 +3,11 @@
 //! For example, a cause retains a bucket. Then its key stays, too, and no one calls the handler that would empty it.
 
 use ebb_model::Code;
+use ebb_model::log_groups::LOG_GROUP;
 
 use super::blocking_survivors;
-use super::disposition::Reasons;
-use crate::leftovers::LOG_GROUP;
-use crate::retention::needs::{Ending, Link, Links, retain_with_survivors};
+use crate::graph::Reasons;
+use crate::needs::{Ending, Link, Links, retain_with_survivors};
 use crate::{Graph, Node, RunRecord};
 
 /// Retains the `found` resources, what they need, and the custom resources whose handlers could empty them. They count as

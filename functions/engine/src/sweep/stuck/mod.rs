@@ -10,7 +10,7 @@ use ebb_model::{Millis, RequestOption, Run, StackRef, text};
 use serde::{Deserialize, Serialize};
 pub use words::in_few_words;
 
-use crate::leftovers::{Entry, Kind};
+use crate::stored::list::{Entry, Kind};
 
 /// The output of a sweep has room for so many IDs of one call. `ebb leftovers` has all.
 const MOST_IDS: usize = 20;

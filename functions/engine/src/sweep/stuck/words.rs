@@ -3,7 +3,8 @@
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::text::count;
 
-use crate::leftovers::{Entry, counted};
+use crate::leftovers::counted;
+use crate::stored::list::Entry;
 
 /// Says in a few words what the entries are and how they were left. `name` is that of the first entry.
 pub fn in_few_words(entries: &[&Entry], name: &str) -> String {

@@ -2,7 +2,7 @@ use ebb_model::{Layout, StateDoc};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::record::Shared;
+use crate::stored::record::Shared;
 use crate::{Node, Status};
 
 const ECS: &str = "arn:aws:ecs:us-east-1:123456789012";

@@ -3,7 +3,7 @@ use serde_json::json;
 
 use super::{Bench, QUEUE, T, run};
 use crate::graph::testing::rows_in;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Graph, Status, TaskOutcome, TaskResult};
 
 #[test]

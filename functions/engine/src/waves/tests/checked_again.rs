@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, CriticalPath, QUEUE, TABLE};
 use crate::graph::testing;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskMode, TaskOutcome, TaskResult};
 
 const MINUTE: u64 = 60_000;

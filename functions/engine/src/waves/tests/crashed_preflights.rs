@@ -2,7 +2,7 @@ use ebb_model::{Code, RunResult};
 use serde_json::json;
 
 use super::{Bench, QUEUE, TABLE, crashed};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome};
 
 // No delete has begun, so the record has no start time.

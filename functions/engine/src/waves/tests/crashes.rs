@@ -2,7 +2,7 @@ use serde_json::json;
 
 use super::super::DRAIN;
 use super::{Bench, QUEUE, crashed};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome};
 
 #[test]

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{Bench, CLEAR, run};
 use crate::graph::testing::nodes;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Graph, Node, Status, Task, TaskOutcome, TaskResult};
 
 pub(super) const API: &str = include_str!("../../../../../tests/states/defaults/api.json");

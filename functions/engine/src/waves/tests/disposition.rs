@@ -4,9 +4,10 @@ use ebb_model::{Layout, Run, StateDoc};
 use serde_json::{Value, json};
 
 use super::{Bench, QUEUE, TABLE, TOKEN, run};
+use crate::graph::Reasons;
 use crate::marks::Spared;
-use crate::retention::causes::disposition::{Reasons, decide, restore};
-use crate::retention::needs::key_holders;
+use crate::marks::key_holders::key_holders;
+use crate::retention::causes::disposition::{decide, restore};
 use crate::{Fate, Graph, Node, Retention, Status};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";

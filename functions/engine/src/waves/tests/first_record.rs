@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::super::begin;
 use super::{QUEUE, T, run};
 use crate::graph::testing::nodes;
-use crate::record::{RECORD_VERSION, RecordError};
+use crate::stored::record::{RECORD_VERSION, RecordError};
 use crate::{Graph, RunRecord, Status, migrate};
 
 fn record(doc: &StateDoc) -> RunRecord {

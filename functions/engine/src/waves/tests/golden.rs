@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, run};
 use crate::graph::testing::nodes;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Graph, TaskOutcome};
 
 /// Waves, warnings, and what was decided without a call.

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::defaults::{DATABASE, retaining, sample, succeeds};
 use super::{Bench, QUEUE, T, TOKEN};
 use crate::graph::testing::{rows, rows_in};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Node, Status, Task, TaskOutcome, TaskResult};
 
 const BUCKET: &str = "AWS::S3::Bucket";

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{Bench, QUEUE, TOKEN, run};
 use crate::graph::testing::{nodes, rows, rows_in};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Graph, Node, Status, TaskOutcome};
 
 /// Deletes everything except `failed`, which gets `outcome`. Returns the blocked resources.

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::Bench;
 use super::defaults::{API, AURORA, DATABASE, KEY_AND_LOGS, retaining, sample, succeeds};
 use crate::graph::testing::{rows, rows_in};
-use crate::retention::needs::key_holders;
+use crate::marks::key_holders::key_holders;
 use crate::{Node, Status};
 
 const KEY_ID: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";

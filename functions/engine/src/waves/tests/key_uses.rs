@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, QUEUE, run};
 use crate::graph::testing::rows_in;
-use crate::leftovers::List;
 use crate::retention::key_use::{Knowledge, judge};
+use crate::stored::list::List;
 use crate::waves::order_keys;
 use crate::{Graph, Status, TaskOutcome};
 

@@ -4,7 +4,7 @@ use ebb_model::{Reason, Remedy};
 use serde_json::json;
 
 use super::{Bench, QUEUE};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome, TaskResult};
 
 fn in_use(bench: &Bench, outcome: TaskOutcome) -> TaskResult {

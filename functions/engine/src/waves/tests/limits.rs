@@ -4,7 +4,7 @@ use serde_json::json;
 use super::super::{EVENT_BUDGET, MAX_TASKS};
 use super::{API, Bench, NAT, QUEUE};
 use crate::TaskOutcome;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 
 #[test]
 fn a_worker_waits_until_a_rate_limit_lets_the_next_delete_begin() {

@@ -37,10 +37,11 @@ use std::collections::BTreeMap;
 use ebb_model::{Code, Millis, Preflight, Run};
 use serde_json::{Value, json};
 
-use super::{CriticalPath, PlanContext, advance, begin, tasks};
+use super::{PlanContext, advance, begin, tasks};
+use crate::critical_path::CriticalPath;
 use crate::graph::testing;
-use crate::record::PlanNext;
-use crate::record::wave::OwnerQuestion;
+use crate::stored::record::PlanNext;
+use crate::task::OwnerQuestion;
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskOutcome, TaskResult};
 
 const T: Millis = 1_765_000_000_000;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, QUEUE, TABLE, run};
 use crate::graph::testing::rows_in;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Graph, Status, TaskOutcome};
 
 const NESTED: &str = "AWS::CloudFormation::Stack";

@@ -4,8 +4,8 @@ use serde_json::json;
 
 use super::defaults::succeeds;
 use super::{Bench, CLEAR};
-use crate::marks::holder::OtherCopies;
 use crate::neighbours::Neighbour;
+use crate::stored::record::OtherCopies;
 use crate::waves::share;
 use crate::{Status, TaskResult};
 

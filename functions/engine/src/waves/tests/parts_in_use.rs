@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{API, Bench, run};
 use crate::graph::testing::rows_in;
 use crate::leftovers::Update;
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{CriticalPath, Graph, Status, TaskOutcome, TaskResult};
 
 fn deployment() -> Value {

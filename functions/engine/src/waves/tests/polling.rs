@@ -2,7 +2,7 @@ use ebb_model::{CallbackContext, Code, Reason};
 use serde_json::json;
 
 use super::{Bench, CLEAR, NAT, QUEUE, TABLE};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome};
 
 #[test]

@@ -3,8 +3,8 @@ use serde_json::json;
 
 use super::{Bench, CLEAR, QUEUE, TABLE, TOKEN, crashed, run};
 use crate::graph::testing;
-use crate::record::PlanNext;
-use crate::record::wave::OwnerQuestion;
+use crate::stored::record::PlanNext;
+use crate::task::OwnerQuestion;
 use crate::{Graph, Node, Status, TaskOutcome, TaskResult};
 
 fn guarded(bench: &Bench, id: &str) -> TaskResult {

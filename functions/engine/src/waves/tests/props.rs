@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use super::super::{DRAIN, MAX_TASKS};
 use super::{Bench, CLEAR, QUEUE, TABLE, TOKEN, run};
 use crate::graph::testing::rows_in;
-use crate::record::PlanNext;
-use crate::record::status::transition;
+use crate::stored::record::PlanNext;
+use crate::stored::record::status::transition;
 use crate::{Graph, Status, TaskMode, TaskOutcome, TaskResult};
 
 const TYPES: [&str; 6] = [QUEUE, TABLE, "Custom::Seed", "AWS::EC2::NatGateway", "AWS::S3::Bucket", "AWS::CloudFormation::Stack"];

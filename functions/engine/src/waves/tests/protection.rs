@@ -4,7 +4,7 @@ use ebb_model::{CallbackContext, Code, Reason, RunResult};
 use serde_json::json;
 
 use super::{Bench, T, TABLE};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome, TaskResult};
 
 /// The callback context of a resource whose deletion protection the run has switched off.

@@ -2,7 +2,7 @@ use ebb_model::{Code, Preflight, Reason, RunResult};
 use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, TABLE};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{TaskMode, TaskOutcome, TaskResult};
 
 const POLICY: &str = "AWS::IAM::ManagedPolicy";

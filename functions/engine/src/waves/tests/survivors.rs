@@ -9,8 +9,9 @@ use serde_json::json;
 
 use super::defaults::{retaining, sample, succeeds};
 use super::{Bench, run};
+use crate::graph::Reasons;
 use crate::neighbours::{Need, Neighbour};
-use crate::retention::causes::disposition::{Reasons, decide};
+use crate::retention::causes::disposition::decide;
 use crate::retention::causes::needed::retain_for_others;
 use crate::retention::causes::shared::foresee_in;
 use crate::waves::share;

@@ -3,7 +3,7 @@ use ebb_model::{CallbackContext, Code, Reason};
 use serde_json::json;
 
 use super::{API, Bench, QUEUE, T, TOKEN, crashed};
-use crate::record::PlanNext;
+use crate::stored::record::PlanNext;
 use crate::{Status, TaskOutcome, TaskResult};
 
 // All stacks of an account share a rate limit, so AWS may throttle a delete for a long time.

@@ -1,6 +1,6 @@
 //! When CloudFormation owns a leftover, and how Ebb reads the tags of one without a recorded ARN.
 
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_model::Code;
 use ebb_model::cdkd::cloudformation_id::fingerprint;
 use serde_json::json;

@@ -6,7 +6,7 @@ mod obstacles;
 
 use ebb_catalog::is_custom_resource;
 use ebb_engine::outcome::NextInput;
-use ebb_engine::plan::foreseen::Offer;
+use ebb_engine::stored::record::foreseen::Offer;
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::cause::reason::WayOut;
 use ebb_model::cause::refusal::{Choice, UsedBy};

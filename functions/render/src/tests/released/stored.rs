@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use ebb_api::answer::Answer;
 use ebb_engine::keeps::Kept;
-use ebb_engine::leftovers::Life;
 use ebb_engine::migrate::testing::released;
 use ebb_engine::migrate::{group, selection};
 use ebb_engine::previews::records::Records;
-use ebb_engine::record::RECORD_VERSION;
 use ebb_engine::stack_order::group::Status as GroupStatus;
+use ebb_engine::stored::record::RECORD_VERSION;
+use ebb_engine::stored::saved_rows::Life;
 use ebb_engine::sweep::failures::Failures;
 use ebb_engine::sweep::plan::SweepPlan;
 use ebb_engine::{RunRecord, Status, TaskResult, migrate};

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use ebb_engine::leftovers::Entry;
-use ebb_engine::log_groups::made_by_aws::LogGroup;
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::migrate;
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::mark::Holder;
+use ebb_engine::stored::record::LogGroup;
 use ebb_model::request::OnlyLeftovers;
 use ebb_store::marks;
 

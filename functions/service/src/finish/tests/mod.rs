@@ -7,7 +7,7 @@ mod stale_objects;
 
 use std::collections::BTreeMap;
 
-use ebb_engine::record::StateDigests;
+use ebb_engine::stored::record::StateDigests;
 use ebb_engine::{ResourceRecord, Status, TaskOutcome, TaskResult};
 use ebb_model::provider::progress::Protection;
 use ebb_model::provider::response_keys;

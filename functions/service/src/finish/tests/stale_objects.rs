@@ -1,8 +1,8 @@
 //! A stop, or an error of S3, leaves no object that later runs would never remove.
 
-use ebb_engine::leftovers::Life;
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::marks::paths::MarkPaths;
+use ebb_engine::stored::mark::Holder;
+use ebb_engine::stored::saved_rows::Life;
 use ebb_engine::{Node, Status, TaskOutcome, TaskResult};
 use ebb_model::{Bucket, Layout, StateDoc};
 use ebb_store::marks;

@@ -1,9 +1,10 @@
 //! Finds the entries that leave their list without an answer of AWS.
 
 use ebb_engine::StateSummary;
+use ebb_engine::leftovers::WhyEntryStays;
 use ebb_engine::leftovers::choice::ChosenLeftovers;
-use ebb_engine::leftovers::{Entry, WhyEntryStays};
 use ebb_engine::neighbours::Need;
+use ebb_engine::stored::list::Entry;
 use ebb_model::{Bucket, Code, Run};
 use ebb_store::IndexedState;
 use ebb_store::cdkd::prefixes::AllStates;

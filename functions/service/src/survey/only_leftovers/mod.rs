@@ -7,15 +7,17 @@ mod endings;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::guardrails::self_protection::SelfProtection;
-use ebb_engine::leftovers::all_lists::AllLists;
+use ebb_engine::leftovers::Lives;
 use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::leftovers::graph::graph;
-use ebb_engine::leftovers::{Entry, Kind, List, Lives};
-use ebb_engine::marks::holder::{Gone, Holder, outlasts_other_stacks};
+use ebb_engine::marks::holder::{Gone, outlasts_other_stacks};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::neighbours::Need;
+use ebb_engine::neighbours::all_lists::AllLists;
 use ebb_engine::retention::causes::Causes;
 use ebb_engine::retention::causes::retained_elsewhere::Retainers;
+use ebb_engine::stored::list::{Entry, Kind, List};
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::waves::LeftoverFate;
 use ebb_engine::{Graph, Guardrails, Node, RunRecord, waves};
 use ebb_model::cdkd::keys::needed_key;
@@ -228,7 +230,7 @@ fn refuse_unknown_names(choice: &ChosenLeftovers, run: &Run) -> Result<()> {
 }
 
 /// The marks that can make an entry stay.
-fn marks_of(run: &Run, choice: &ebb_engine::leftovers::LeftoversOfRun, node: &Node) -> Vec<String> {
+fn marks_of(run: &Run, choice: &ebb_engine::stored::record::LeftoversOfRun, node: &Node) -> Vec<String> {
     let key_marks = choice.entries.get(&node.id).into_iter().flat_map(ChosenLeftovers::key_marks);
     MarkPaths::in_run(run).all_for(node).into_iter().chain(key_marks).collect()
 }

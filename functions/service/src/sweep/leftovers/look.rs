@@ -6,7 +6,8 @@
 
 use std::sync::Arc;
 
-use ebb_engine::leftovers::{List, Update};
+use ebb_engine::leftovers::Update;
+use ebb_engine::stored::list::List;
 use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::leftovers::pick_lists;
 use ebb_engine::waves::LeftoverFates;

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_engine::leftovers::{Entry, Kind, List};
+use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_engine::sweep::leftovers::{pick_lists, tree};
 use ebb_engine::sweep::payload::StackResult;
 use ebb_engine::sweep::previews::Previews;
@@ -38,7 +38,7 @@ use super::choose::{Examined, Purpose};
 use super::problems::Problems;
 use super::{location_of, run_of};
 use crate::buckets::read_once::ReadOnce;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::neighbours::Others;
 use crate::survey::only_leftovers::Around;
 

@@ -1,7 +1,7 @@
 //! A preview with a key, a bucket and a table with a fixed name is torn down. Ten days later, a push fails at that name.
 
-use ebb_engine::leftovers::{Kind, LeftBy, List};
 use ebb_engine::restore::ways_back::{LastPush, WaysBack};
+use ebb_engine::stored::list::{Kind, LeftBy, List};
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::text::iso;
 use ebb_render::restore::check::{known_data, other_data};

@@ -1,6 +1,6 @@
 //! What deletes the entry of a candidate, and what ends it.
 
-use ebb_engine::marks::holder::Holder;
+use ebb_engine::stored::mark::Holder;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::Request;
 use ebb_render::leftovers::commands_for_stuck;

@@ -75,7 +75,7 @@ async fn the_orphans_of_a_state_end_like_those_of_a_history() {
         for history in forms {
             let mut preview = tidied(history, Some(0)).await;
             let mut left = preview.list().await;
-            left.retain(|entry| entry.kind != ebb_engine::leftovers::Kind::PendingDeletion);
+            left.retain(|entry| entry.kind != ebb_engine::stored::list::Kind::PendingDeletion);
             // The recordings have other IDs, and today's cdkd gives each try a table of its own.
             let mut end =
                 Vec::from_iter(left.iter().map(|it| format!("{} {:?} {}", it.resource_type, it.kind, it.stuck().is_some())));

@@ -154,7 +154,7 @@ async fn an_earlier_stack_of_the_same_name_keeps_its_entries_in_a_shared_list() 
     closed.delete_everything().await;
     assert!(old.len() == 2 && old.iter().all(|entry| closed.preview.exists(&entry.physical_id)), "{old:?}");
     let mut left = closed.preview.list().await;
-    left.retain(|entry| entry.kind != ebb_engine::leftovers::Kind::PendingDeletion);
+    left.retain(|entry| entry.kind != ebb_engine::stored::list::Kind::PendingDeletion);
     assert_eq!(left, old);
     assert!(!closed.preview.has(BUCKET));
 }

@@ -11,8 +11,9 @@ mod saved_buckets;
 mod without_state;
 
 use ebb_api::payload::PlanNext;
-use ebb_engine::leftovers::Entry;
-use ebb_engine::marks::holder::{Gone, OtherCopies};
+use ebb_engine::marks::holder::Gone;
+use ebb_engine::stored::list::Entry;
+use ebb_engine::stored::record::OtherCopies;
 use ebb_engine::{RunRecord, Task, TaskOutcome, TaskResult};
 use ebb_model::id::execution::run_id;
 use ebb_model::{Code, Preflight, Run, StackKey};

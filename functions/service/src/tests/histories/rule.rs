@@ -1,7 +1,7 @@
 //! Which candidates a teardown finds, and what stays for them.
 
-use ebb_engine::leftovers::Kind;
 use ebb_engine::migrate;
+use ebb_engine::stored::list::Kind;
 use ebb_model::{BucketErrorKind, RunResult, WarningKind};
 
 use super::*;
@@ -289,7 +289,7 @@ async fn an_orphan_that_needs_only_a_key_of_its_own_stack_reads_no_list_of_anoth
     let other = "ebb/leftovers/cdkd/Dead/us-east-1.json";
     for name in ["delete-key-removed", "nested-removed", "bucket-removed", "first-rolled-back-pushed"] {
         let mut preview = Preview::after(name).await;
-        preview.fixture.put(other, &json!(ebb_engine::leftovers::List::default()).to_string());
+        preview.fixture.put(other, &json!(ebb_engine::stored::list::List::default()).to_string());
         preview.tear_down(json!({})).await;
         // A teardown that would delete data lists them once, to learn what other stacks have retained.
         let listings = preview.fixture.calls().into_iter().filter(|call| call == "LIST ebb/leftovers/").count();

@@ -2,8 +2,8 @@
 
 mod seen;
 
-use ebb_engine::marks::holder::Holder;
 use ebb_engine::migrate;
+use ebb_engine::stored::mark::Holder;
 use ebb_model::cdkd::keys::{needed_key, retained_mark};
 use ebb_model::{BucketErrorKind, Run};
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Data stores whose data is in other resources, such as the tables of a table bucket. The IDs of S3 Tables are those of
 //! <https://github.com/go-to-k/cdkd/blob/8ee42359/src/provisioning/providers/s3-tables-provider.ts>.
 
-use ebb_engine::plan::foreseen::Effect;
+use ebb_engine::stored::record::foreseen::Effect;
 
 use super::*;
 

@@ -186,7 +186,7 @@ async fn a_person_can_confirm_a_key_whose_users_are_unknown_and_the_plan_offers_
     deploy(&fixture, "Api", json!({}));
     fixture.fail(LISTING.to_owned(), u32::MAX, BucketErrorKind::Denied);
     let plan = tear_down(&fixture, run("S", REGION, json!({"dryRun": true})), &[]).await;
-    assert_eq!(plan.resources["S/Key"].foreseen.offer, Some(ebb_engine::plan::foreseen::Offer::Spared));
+    assert_eq!(plan.resources["S/Key"].foreseen.offer, Some(ebb_engine::stored::record::foreseen::Offer::Spared));
     assert_eq!(left_by_teardown(&fixture, &[]).await, ["Key"]);
     assert_eq!(super::items::left_by_confirmed_tidy(&fixture, "Key").await, NOTHING);
 }

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::night::{put, stack};
 use super::{authorize, check, read, request, select, stacks, wave};
 use crate::check::CheckNext;
-use crate::handlers::planner::PlannerDeps;
+use crate::deps::PlannerDeps;
 use crate::testing::Fixture;
 
 pub(super) const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:results";

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::RunOutput;
 use ebb_engine::keeps::Kept;
-use ebb_engine::record::Counts;
 use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::stack_order::named;
 use ebb_engine::stack_order::named::NamedStack;
+use ebb_engine::stored::record::Counts;
 use ebb_engine::sweep::payload::{Item, ReadResultRequest, StackResult, WaveAnswer};
 use ebb_engine::sweep::select::Problem;
 use ebb_engine::sweep::{Selection, Sweep};

@@ -13,8 +13,8 @@ mod versions;
 
 pub(crate) use earlier_uses::KnownHistories;
 pub use earlier_uses::{OtherHistories, OtherStack};
-use ebb_engine::leftovers::Candidate;
 use ebb_engine::orphans::Records;
+use ebb_engine::stored::record::Candidate;
 use ebb_model::cdkd::history::{RecordAt, records_in_journal, records_in_version};
 use ebb_model::cdkd::state::ledger::SentCreate;
 use ebb_model::cdkd::state::{Journal, ledger};

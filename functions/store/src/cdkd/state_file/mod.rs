@@ -152,7 +152,7 @@ pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
     }
     ebb_engine::retention::causes::disposition::restore(&mut nodes, record);
     let graph = Graph::build(nodes).ok()?;
-    Some(ebb_engine::retention::needs::graph_with_named_needs(graph, &record.run.region))
+    Some(ebb_engine::needs::graph_with_named_needs(graph, &record.run.region))
 }
 
 /// Reads the part of a state that `span` describes. `None` if the state was changed or deleted.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use ebb_engine::leftovers::List;
+use ebb_engine::stored::list::List;
 use ebb_model::cdkd::keys::{leftovers_folder, leftovers_index};
 use ebb_model::{Bucket, BucketError, Result, StackKey, StackRef};
 use stored::StoredLists;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use ebb_catalog::parts::is_store;
-use ebb_engine::leftovers::Entry;
+use ebb_engine::stored::list::Entry;
 use ebb_render::command::NextCommand;
 
 use super::Generator;

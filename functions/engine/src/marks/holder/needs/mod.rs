@@ -17,38 +17,16 @@ use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::identity_hashes;
 use ebb_model::cdkd::unique_id::differ;
 use ebb_model::id::execution::{is_run_id, run_id};
+use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Current, Millis, Row, Run, StackKey, root_of};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::meaning::MarkedType;
-use super::{Holder, HolderKind, Mark, Meaning};
+use super::Meaning;
 use crate::Node;
-use crate::leftovers::{Entry, Kind, LOG_GROUP, Lives};
-use crate::record::same::{Known, Sameness, main_type};
-
-/// Refines the [`HolderKind`] of an entry with what its run has seen. That decides which answer of AWS can end the entry.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) enum FoundAs {
-    #[default]
-    Unsaid,
-    /// The run deletes the holder, and leaves a snapshot or backups of it.
-    Copy,
-    /// The holder stays, and its replicas or backups can outlive it.
-    Outlived,
-    /// The holder is data of a stack that is deployed. In a choice, it says that someone saved the data while a state recorded
-    /// it.
-    Deployed,
-    /// A stack has adopted the holder, which needs the marked resource only to continue working.
-    InUse,
-    /// AWS has snapshots or backups of the holder that the run has not made.
-    OtherCopies,
-    /// AWS may have such snapshots or backups, but has refused to tell.
-    UnknownCopies,
-    /// The holder is left in the same list as the marked resource.
-    LeftWithIt,
-}
+use crate::leftovers::Lives;
+use crate::same::{Known, Sameness, main_type};
+use crate::stored::list::{Entry, Kind};
+use crate::stored::mark::{FoundAs, Holder, HolderKind, Mark, MarkedType};
 
 /// Lists what AWS has to say before an entry ends.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -3,7 +3,7 @@ use ebb_model::request::OnlyLeftovers;
 use serde_json::json;
 
 use super::*;
-use crate::record::same::Sameness::{Different, Same, Unknown};
+use crate::same::Sameness::{Different, Same, Unknown};
 
 const DATABASE: &str = "AWS::RDS::DBInstance";
 const REGION: &str = "us-east-1";

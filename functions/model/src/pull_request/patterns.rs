@@ -1,0 +1,121 @@
+//! Says to which pull requests a stack belongs. With `Shop-pr-{number}-*`, the stack `Shop-pr-42-Api` belongs to 42.
+
+use std::collections::BTreeSet;
+
+use globset::GlobSet;
+
+use crate::text::glob;
+use crate::{Result, RunResult, root_of, text};
+
+const NUMBER: &str = "{number}";
+const EXAMPLE: &str = "Shop-pr-{number}-*";
+
+#[derive(Clone, Debug)]
+pub struct Patterns {
+    /// They are sorted, so that their order does not matter for the record of a preview.
+    patterns: Vec<String>,
+    /// Matches each name that can have a number, so that most stacks of an account cost one comparison.
+    with_any_number: GlobSet,
+}
+
+impl Patterns {
+    /// Refuses a pattern that could take the stacks of another pull request or of another app.
+    pub fn parse(patterns: &[String]) -> Result<Patterns> {
+        for pattern in patterns {
+            if let Some(problem) = problem(pattern) {
+                return Err(RunResult::InvalidRequest.because(format!("the pattern {} {problem}", text::escaped(pattern))));
+            }
+        }
+        let patterns = Vec::from_iter(BTreeSet::from_iter(patterns.iter().cloned()));
+        let with_any_number = glob::exact(&filled(&patterns, "?*"));
+        let with_any_number = with_any_number.map_err(|error| RunResult::InvalidRequest.because(error.to_string()))?;
+        Ok(Patterns { patterns, with_any_number })
+    }
+
+    /// Reads the parameter `Previews`, in which spaces or commas separate the patterns.
+    pub fn from_parameter(text: &str) -> Result<Patterns> {
+        Patterns::parse(&Vec::from_iter(text.replace(',', " ").split_whitespace().map(str::to_owned)))
+    }
+
+    /// Returns the patterns with this text in the place of the number.
+    pub fn with_number(&self, number: &str) -> Vec<String> {
+        filled(&self.patterns, number)
+    }
+
+    /// Says whether a stack can fit both, with whichever numbers.
+    pub fn overlap(&self, other: &Patterns) -> bool {
+        let others = other.with_number(glob::DIGITS);
+        self.with_number(glob::DIGITS).iter().any(|own| others.iter().any(|other| glob::may_overlap(own, other)))
+    }
+
+    pub fn words(&self) -> &[String] {
+        &self.patterns
+    }
+
+    /// Returns the pull requests whose patterns the stack fits. A nested stack goes by its outermost parent, also if that is gone.
+    pub fn numbers(&self, stack: &str) -> BTreeSet<u64> {
+        let mut numbers = BTreeSet::new();
+        for digits in self.fitting_digits(stack) {
+            // GitHub writes no number with a leading zero.
+            if !digits.starts_with('0') {
+                numbers.extend(digits.parse::<u64>());
+            }
+        }
+        numbers
+    }
+
+    /// Says whether the stack would belong to a pull request if its number had no leading zero, as in `Shop-pr-042`.
+    pub fn has_leading_zero(&self, stack: &str) -> bool {
+        let digits = self.fitting_digits(stack);
+        !digits.is_empty() && digits.iter().all(|digits| digits.starts_with('0'))
+    }
+
+    /// Returns the runs of digits with which a pattern fits. No pattern has a digit or a wildcard beside its number, so a part of a
+    /// run never fits.
+    fn fitting_digits<'a>(&self, stack: &'a str) -> Vec<&'a str> {
+        let name = root_of(stack);
+        let mut fitting = Vec::new();
+        if !self.with_any_number.is_match(name) {
+            return fitting;
+        }
+        for digits in name.split(|c: char| !c.is_ascii_digit()) {
+            if !digits.is_empty() && glob::exact(&filled(&self.patterns, digits)).is_ok_and(|set| set.is_match(name)) {
+                fitting.push(digits);
+            }
+        }
+        fitting
+    }
+}
+
+fn filled(patterns: &[String], number: &str) -> Vec<String> {
+    patterns.iter().map(|pattern| pattern.replace(NUMBER, number)).collect()
+}
+
+/// Says what is wrong with a pattern, and how to mend it.
+fn problem(pattern: &str) -> Option<String> {
+    if !pattern.contains(NUMBER) {
+        return Some(format!("has no {NUMBER}. Write that where the names have the number of the pull request, as in {EXAMPLE}"));
+    }
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "*?-".contains(c);
+    if let Some(odd) = pattern.replace(NUMBER, "").chars().find(|c| !is_allowed(*c)) {
+        return Some(format!(
+            "has the character {}, which no name of a stack has. Separate several patterns with spaces, and leave quotes out of them",
+            text::escaped(&odd.to_string())
+        ));
+    }
+    if !pattern.starts_with(|c: char| c.is_ascii_alphabetic()) {
+        return Some(format!(
+            "does not begin with a letter. Begin it with the name of your app, as in {EXAMPLE}, so that it takes no other app's stacks"
+        ));
+    }
+    let may_be_digit = |c: char| c.is_ascii_digit() || "*?{}".contains(c);
+    for (at, _) in pattern.match_indices(NUMBER) {
+        if pattern[..at].ends_with(may_be_digit) || pattern[at + NUMBER.len()..].starts_with(may_be_digit) {
+            return Some(format!(
+                "has a digit or a wildcard beside {NUMBER}, so pull request 42 could take the stacks of 420 or 142. Put a hyphen \
+                 between them, as in {EXAMPLE}. For a stack whose name ends with the number, add Shop-pr-{NUMBER}"
+            ));
+        }
+    }
+    None
+}
