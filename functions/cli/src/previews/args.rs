@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use ebb_api::query::Installation;
+use ebb_engine::previews::next::{Mode, Orders};
 use ebb_github::{DEFAULT_API_URL, GitHub, Settings};
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
+use ebb_model::time::duration::SECOND;
 use ebb_model::{Millis, Options, text};
 
 use crate::args::StackFlags;
@@ -136,6 +138,18 @@ impl Which {
 }
 
 impl DeleteArgs {
+    pub(super) fn orders(&self, is_plan: bool) -> Orders {
+        Orders {
+            mode: if is_plan { Mode::Plan } else { Mode::Delete },
+            is_close: self.which.number.is_some(),
+            if_exists: self.if_exists,
+            deletes_everything: self.delete_everything,
+            removes_protection: self.remove_protection,
+            lock_wait: self.lock_wait * SECOND,
+            ..Orders::default()
+        }
+    }
+
     pub(super) fn check(&self) -> Result<()> {
         Ok(Options { lock_wait: self.lock_wait, ..self.options() }.check()?)
     }

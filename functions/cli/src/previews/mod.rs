@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | `args` | the flags, and the options that they set |
 //! | `look` | the list of stacks, and GitHub's answer for each preview |
-//! | `steps` | what happens next to one preview |
+//! | `work` | one preview on its way, and the words for its end |
 //! | `queue` | which previews share a sweep, and when that starts |
 //! | `sweeps` | one sweep, during which the command asks GitHub again and again |
 //! | `tell` | the report to Ebb, and the comment on the pull request |
@@ -14,9 +14,9 @@ mod args;
 mod look;
 mod queue;
 mod show;
-mod steps;
 mod sweeps;
 mod tell;
+mod work;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) use args::PreviewsArgs;
 use args::{DeleteArgs, PreviewsCommand, Which};
 use ebb_api::query::Place;
+use ebb_engine::previews::next::Orders;
 use ebb_engine::previews::records;
 use ebb_github::GitHub;
 use ebb_model::pull_request::Patterns;
@@ -50,8 +51,8 @@ struct Job<'a> {
     place: Place,
     scope: String,
     words: Words,
-    /// The parameter `MaxStacks`, from the first look on.
-    max_stacks: Cell<usize>,
+    /// It has the parameter `MaxStacks` from the first look on.
+    orders: Cell<Orders>,
     warnings: RefCell<Vec<String>>,
     /// What has failed apart from a preview.
     error: RefCell<Option<Error>>,
@@ -91,7 +92,7 @@ pub(crate) async fn previews(args: &PreviewsArgs, global: &Global, screen: &Scre
             is_close: delete.is_some() && which.number.is_some(),
             is_plan,
         },
-        max_stacks: Cell::default(),
+        orders: Cell::new(delete.map_or_default(|delete| delete.orders(is_plan))),
         warnings: RefCell::default(),
         error: RefCell::default(),
     };
@@ -138,7 +139,7 @@ impl Job<'_> {
     }
 
     fn deletes_everything(&self) -> bool {
-        self.delete.is_some_and(|delete| delete.delete_everything)
+        self.orders.get().deletes_everything
     }
 
     fn warn(&self, warning: String) {

@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 
 use ebb_api::previews::{Wanted, WithLeftovers};
+use ebb_engine::previews::next::{Next, Orders};
+use ebb_engine::previews::progress::Step;
 use ebb_render::previews::{Row, Verdict};
 use futures::future::LocalBoxFuture;
 use futures::stream::FuturesUnordered;
@@ -11,8 +13,8 @@ use futures::{FutureExt, StreamExt};
 
 use super::Job;
 use super::look::Look;
-use super::steps::{Next, Step, Work};
 use super::sweeps::ASK_EVERY;
+use super::work::Work;
 use crate::clock;
 use crate::error::{Error, Result};
 
@@ -42,7 +44,7 @@ impl Job<'_> {
         let mut works = Vec::from_iter(cases.into_iter().map(Work::new));
         self.add_remains(works.iter_mut().collect()).await?;
         self.tell_first_look(&mut works, &listing.records).await;
-        self.max_stacks.set(listing.max_stacks);
+        self.orders.update(|orders| Orders { max_stacks: listing.max_stacks, ..orders });
         let most_stacks = listing.max_stacks.clamp(1, MOST_STACKS);
         let mut queue =
             Queue { job: self, waiting: Vec::new(), running: FuturesUnordered::new(), in_sweeps: BTreeMap::new(), most_stacks };
@@ -105,7 +107,7 @@ impl Job<'_> {
 
     async fn wait(&self, work: Work) -> Back {
         let _busy = self.screen.busy(format!("Waiting for a lock in the preview of pull request {}", work.number()));
-        clock::sleep((clock::since(work.began) / 2).clamp(1_000, ASK_EVERY)).await;
+        clock::sleep((clock::since(work.progress.began) / 2).clamp(1_000, ASK_EVERY)).await;
         self.see_again(vec![work]).await
     }
 }
@@ -125,9 +127,12 @@ impl Queue<'_> {
         for work in going_on {
             self.in_sweeps.remove(&work.number());
             match job.next(&work) {
-                Next::End(verdict) => ended.push((work, verdict)),
-                Next::Step(Step::Wait) => self.running.push(job.wait(work).boxed_local()),
-                Next::Step(step) => self.waiting.push((step, work)),
+                Next::End(end) => {
+                    let verdict = job.verdict(end, &work);
+                    ended.push((work, verdict));
+                }
+                Next::Wait => self.running.push(job.wait(work).boxed_local()),
+                Next::Sweep(step) => self.waiting.push((step, work)),
             }
         }
         for (work, _) in &ended {
@@ -170,8 +175,10 @@ impl Queue<'_> {
         let Ok(listing) = self.job.list(Some(self.in_sweeps.keys().copied().collect()), wanted).await else { return 0 };
         let mut unfinished = 0;
         for preview in &listing.previews {
-            let is_of_leftovers = self.in_sweeps.get(&preview.number) == Some(&Step::Leftovers);
-            unfinished += if is_of_leftovers { preview.leftovers.len() } else { preview.stacks.len() };
+            unfinished += match self.in_sweeps.get(&preview.number) {
+                Some(Step::Leftovers) => preview.leftovers.len(),
+                Some(Step::Stacks) | None => preview.stacks.len(),
+            };
         }
         let at_once = usize::try_from(self.job.app.installation.concurrency.stacks).unwrap_or(1);
         at_once.saturating_sub(unfinished).min(self.most_stacks)

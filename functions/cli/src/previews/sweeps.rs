@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, sweep_name};
+use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, JudgedStack, sweep_name};
+use ebb_engine::previews::progress::Step;
 use ebb_engine::sweep::Select;
 use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::request::json::set;
@@ -17,7 +18,7 @@ use serde_json::Value;
 use super::Job;
 use super::look::ASKED_AT_ONCE;
 use super::queue::Back;
-use super::steps::{Step, Work};
+use super::work::Work;
 use crate::app::Machine;
 use crate::clock;
 use crate::error::{Error, Result};
@@ -29,7 +30,11 @@ pub(super) const ASK_EVERY: Millis = 30 * SECOND;
 impl Job<'_> {
     /// Returns the dry run that binds the preview's sweep, if a person has agreed to one.
     pub(super) fn plan_for(&self, step: Step, work: &Work) -> Option<String> {
-        if step == Step::Stacks { self.agreed.as_ref()?.get(&work.number())?.plan.clone() } else { None }
+        if step == Step::Stacks { self.planned(work)?.plan.clone() } else { None }
+    }
+
+    pub(super) fn to_sweep(&self, step: Step, work: &Work) -> Vec<JudgedStack> {
+        self.orders.get().to_sweep(step, &work.case.preview)
     }
 
     pub(super) async fn sweep(&self, step: Step, mut works: Vec<Work>, plan: Option<String>) -> Back {
@@ -82,8 +87,9 @@ impl Job<'_> {
         let commands = Commands::from_input(self.words.ebb.clone(), &request.to_string(), &execution.arn, execution.started_at);
         for work in works {
             let stacks = self.to_sweep(step, work).into_iter().map(|one| StackRef { stack: one.stack, region: one.region });
-            let swept = Swept::for_stacks(&output, &BTreeSet::from_iter(stacks), commands.as_ref());
-            work.note(step, swept, &execution.arn, output.plan.as_deref());
+            let stacks = BTreeSet::from_iter(stacks);
+            let swept = Swept::for_stacks(&output, &stacks, commands.as_ref());
+            work.note(step, output.end_for(&stacks), swept, &execution.arn, output.plan.as_deref());
         }
         if !self.deletes_everything() {
             Swept::shared_warnings(&output).into_iter().for_each(|warning| self.warn(warning));

@@ -13,7 +13,7 @@ use ebb_render::previews::{Outcome, Row, Verdict, comment, stack_in_words};
 use serde_json::json;
 
 use super::Job;
-use super::steps::Work;
+use super::work::Work;
 use crate::clock;
 use crate::error::{Error, Result};
 

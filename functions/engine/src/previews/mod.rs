@@ -7,13 +7,17 @@
 //! | --- | --- |
 //! | `preview` | what Ebb knows about the stacks of one preview |
 //! | `rules` | whether a preview is due, or why it stays |
+//! | `next` | what a run does next with a preview, or how it has ended |
+//! | `progress` | what the sweeps of a run have done to a preview |
 //! | `dates` | which deployments fit a closed pull request, and when its grace ends |
 //! | `records` | what Ebb stores of GitHub's answers |
 //! | `closed` | what a sweep is told about the previews that it deletes |
 
 pub mod closed;
 mod dates;
+pub mod next;
 mod preview;
+pub mod progress;
 pub mod records;
 mod rules;
 #[cfg(test)]

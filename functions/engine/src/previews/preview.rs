@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_model::{Millis, StackRef};
 use serde::{Deserialize, Serialize};
 
-use crate::leftovers::remains::Remainder;
+use crate::leftovers::remains::{Remainder, Standing};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -81,6 +81,15 @@ impl Preview {
         self.stacks.iter().filter(|stack| !stack.is_ambiguous())
     }
 
+    /// Returns the lists of the stacks that fit no other number.
+    pub fn own_lists(&self) -> impl Iterator<Item = &ListOfLeftovers> {
+        self.leftovers.iter().filter(|list| !list.is_ambiguous)
+    }
+
+    pub(super) fn deletable_leftovers(&self) -> usize {
+        self.own_lists().flat_map(ListOfLeftovers::deletable).count()
+    }
+
     pub fn is_empty(&self) -> bool {
         self.stacks.is_empty() && self.leftovers.is_empty()
     }
@@ -118,5 +127,12 @@ impl PreviewStack {
 
     pub fn is_ambiguous(&self) -> bool {
         self.numbers.len() > 1
+    }
+}
+
+impl ListOfLeftovers {
+    /// Returns the leftovers that `--delete-everything` would delete.
+    pub fn deletable(&self) -> impl Iterator<Item = &Remainder> {
+        self.remains.iter().filter(|one| one.standing == Standing::Deletable)
     }
 }

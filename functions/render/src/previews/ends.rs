@@ -2,6 +2,7 @@
 
 use ebb_engine::leftovers::remains::{Remainder, Standing};
 use ebb_engine::previews::Preview;
+use ebb_engine::previews::progress::Deleted;
 use ebb_engine::previews::records::Attention;
 use ebb_model::id::nesting;
 use ebb_model::request::flags::with_flags;
@@ -156,8 +157,9 @@ impl Words {
         Verdict { headline, commands: swept.commands.clone(), ..failed }
     }
 
-    /// The pull request was reopened after its teardown had started. `lost` says what that has deleted.
-    pub fn reopened(&self, now: &Preview, lost: Option<String>, is_whole: bool) -> Verdict {
+    /// The pull request was reopened after its teardown had started.
+    pub fn reopened(&self, now: &Preview, deleted: &[Deleted], swept: &Swept) -> Verdict {
+        let (lost, is_whole) = (lost_in_words(deleted), !swept.has_failed());
         let mut reopened = Verdict::new(Outcome::Reopened, "was reopened during its teardown");
         if lost.is_none() && is_whole {
             return reopened.saying(Level::Warning, "Ebb has deleted nothing of it.");
@@ -176,10 +178,10 @@ impl Words {
         Verdict { public: next, ..reopened.saying(Level::Warning, format!("{lost}{rest} {next}")) }
     }
 
-    /// Someone has kept or labelled the preview after its teardown had started.
-    pub fn stays_in_part(&self, stays: Verdict, lost: &str) -> Verdict {
-        let details = format!("Its teardown had begun by then. {lost} A later run deletes the rest.");
-        stays.saying(Level::Warning, details)
+    /// Adds to the verdict of a preview that `stays` what its teardown had `deleted` before someone kept or labelled it.
+    pub fn stays_in_part(&self, stays: Verdict, deleted: &[Deleted]) -> Verdict {
+        let Some(lost) = lost_in_words(deleted) else { return stays };
+        stays.saying(Level::Warning, format!("Its teardown had begun by then. {lost} A later run deletes the rest."))
     }
 }
 
@@ -200,4 +202,14 @@ pub(super) fn why_it_stays(standing: Standing) -> &'static str {
         Standing::Unproven => "Ebb cannot prove that it is the preview's",
         Standing::Deletable | Standing::Stuck => "Ebb could not delete it",
     }
+}
+
+/// Says what the sweeps of a run have deleted, or returns `None` if that is no whole stack and no data.
+fn lost_in_words(deleted: &[Deleted]) -> Option<String> {
+    let mut lost = Vec::new();
+    for Deleted { stack, data } in deleted {
+        let name = stack_in_words(stack);
+        lost.push(if data.is_empty() { name } else { format!("{name} with {}", data.join(", ")) });
+    }
+    (!lost.is_empty()).then(|| format!("Ebb has deleted {}.", lost.join("; ")))
 }

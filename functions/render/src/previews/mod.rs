@@ -12,7 +12,7 @@ mod verdict;
 use ebb_api::query::Place;
 use ebb_model::{Millis, StackRef, text};
 pub use ends::remainder_in_words;
-pub use row::{Deleted, Row};
+pub use row::Row;
 pub use swept::Swept;
 pub use verdict::{Level, Outcome, Verdict};
 

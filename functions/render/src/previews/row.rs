@@ -2,19 +2,12 @@
 
 use ebb_api::previews::Need;
 use ebb_engine::previews::Preview;
+use ebb_engine::previews::progress::Deleted;
 use ebb_model::pull_request::{PullRequest, PullState};
 use ebb_model::{Millis, StackRef};
 use serde_json::{Value, json};
 
 use super::{Verdict, stack_in_words};
-
-/// A stack that a run has deleted, or of which it has deleted data.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Deleted {
-    pub stack: StackRef,
-    /// In words, such as `table Orders`.
-    pub data: Vec<String>,
-}
 
 #[derive(Clone, Debug)]
 pub struct Row {
@@ -33,15 +26,6 @@ pub struct Row {
     pub plan: Option<String>,
     pub warnings: Vec<String>,
     pub reports: Vec<String>,
-}
-
-impl Deleted {
-    pub fn in_words(&self) -> String {
-        match self.data.is_empty() {
-            true => stack_in_words(&self.stack),
-            false => format!("{} with {}", stack_in_words(&self.stack), self.data.join(", ")),
-        }
-    }
 }
 
 impl Row {

@@ -1,12 +1,13 @@
-//! Takes from the output of a sweep what concerns one of its previews.
+//! Takes from the output of a sweep what a person has to read about one of its previews.
 
 use std::collections::BTreeSet;
 
 use ebb_engine::sweep::select::{ByItself, Excluded};
+use ebb_engine::sweep::summary::for_preview::is_among;
 use ebb_engine::sweep::summary::{StackReport, SweepOutput, WarningGroup};
-use ebb_model::{Refusal, RunResult, StackRef, WarningKind, root_of, text};
+use ebb_model::{Refusal, RunResult, StackRef, WarningKind};
 
-use super::{Deleted, stack_in_words};
+use super::stack_in_words;
 use crate::advice::sweep::Commands;
 use crate::command::NextCommand;
 use crate::view::said;
@@ -24,25 +25,18 @@ pub struct Swept {
     pub not_deleted: Vec<String>,
     pub warnings: Vec<String>,
     pub reports: Vec<String>,
-    /// The stacks that it has deleted, or that a dry run would, and those of which it has deleted data.
-    pub deleted: Vec<Deleted>,
-    /// The stacks for which nothing is left to do.
-    pub done: BTreeSet<StackRef>,
     /// The stacks that a keep or a guardrail holds.
-    pub held: BTreeSet<StackRef>,
-    /// Whether a stack stays only for another teardown of Ebb, or for an answer of GitHub that was too old.
-    pub may_be_race: bool,
+    pub(super) held: BTreeSet<StackRef>,
 }
 
 impl Swept {
-    /// `stacks` are those of the preview. A nested stack that outlives one of them counts, too.
+    /// `stacks` are those of the preview.
     pub fn for_stacks(output: &SweepOutput, stacks: &BTreeSet<StackRef>, commands: Option<&Commands>) -> Swept {
-        let is_own =
-            |name: &str, region: &str| stacks.iter().any(|own| root_of(&own.stack) == root_of(name) && own.region == region);
+        let is_own = |name: &str, region: &str| is_among(stacks, name, region);
         let mut swept = Swept::default();
         let mut has_part_in_failure = false;
         for stack in output.stacks.iter().filter(|stack| is_own(&stack.stack, &stack.region)) {
-            swept.add_chosen(stack, output.dry_run, commands);
+            swept.add_chosen(stack, commands);
             has_part_in_failure |= !stack.is_done() && !stack.is_spared();
         }
         for stack in output.excluded.iter().filter(|stack| is_own(&stack.stack, &stack.region)) {
@@ -67,25 +61,17 @@ impl Swept {
     }
 
     /// Says whether a teardown may have deleted a part of a stack.
-    pub fn has_failed(&self) -> bool {
+    pub(super) fn has_failed(&self) -> bool {
         self.failure.is_some()
     }
 
-    fn add_chosen(&mut self, report: &StackReport, is_plan: bool, commands: Option<&Commands>) {
+    fn add_chosen(&mut self, report: &StackReport, commands: Option<&Commands>) {
         let stack = StackRef { stack: report.stack.clone(), region: report.region.clone() };
-        let data = if is_plan { &report.lost_data } else { &report.deleted_data };
-        if !data.is_empty() && (!is_plan || report.is_done()) {
-            let names = data.iter().map(|name| text::display(ebb_model::request::label::short_path(&stack.stack, name)));
-            self.deleted.push(Deleted { stack: stack.clone(), data: names.collect() });
-        }
         if report.is_done() {
-            self.done.insert(stack);
             return;
         }
         let why = report.why_left().unwrap_or_else(|| "it is not deleted".to_owned());
         self.problems.push(format!("{}: {}", stack_in_words(&stack), said(&why)));
-        self.may_be_race |= matches!(report.refusal, Some(Refusal::PreviewInUse | Refusal::DeployedAgain))
-            || report.locked.as_ref().is_some_and(|locked| locked.teardown.is_some());
         if report.refusal.is_some_and(|refusal| refusal == Refusal::Kept || refusal.is_guardrail()) {
             self.held.insert(stack);
         }

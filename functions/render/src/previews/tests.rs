@@ -133,13 +133,13 @@ fn only_leftovers_that_stay_without_a_purpose_need_attention() {
 
 #[test]
 fn a_reopening_names_the_restore_only_if_data_is_left() {
-    let lost = || Some("Ebb has deleted Shop-pr-42-Data (us-east-1).".to_owned());
-    let with_data = words(true).reopened(&with_remains(&[]), lost(), true);
+    let (lost, swept) = ([Deleted { stack: name("Shop-pr-42-Data"), data: Vec::new() }], Swept::default());
+    let with_data = words(true).reopened(&with_remains(&[]), &lost, &swept);
     assert!(with_data.details.contains("ebb restore") && !with_data.details.contains("Deploy the whole"));
     assert_eq!(with_data.commands[0].command, "ebb restore Shop-pr-42-Data --stack-region us-east-1");
-    let without = words(true).reopened(&preview(&[]), lost(), true);
+    let without = words(true).reopened(&preview(&[]), &lost, &swept);
     assert!(without.details.ends_with("Deploy the whole preview again.") && without.commands.is_empty());
-    assert_eq!(words(true).reopened(&preview(&[]), None, true).result, RunResult::NothingToDo);
+    assert_eq!(words(true).reopened(&preview(&[]), &[], &swept).result, RunResult::NothingToDo);
 }
 
 #[test]

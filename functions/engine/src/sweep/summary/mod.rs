@@ -16,6 +16,7 @@ use crate::stack_order::group::Status;
 use crate::stack_order::longest_chain;
 
 mod finer_counts;
+pub mod for_preview;
 mod location;
 mod outlook;
 mod short_names;
