@@ -45,7 +45,7 @@ impl CriticalPath {
         let path = Self::foreseen(graph, record);
         // A deleted function is not in the graph any more, but its subnets and security groups still wait for its interfaces.
         let deleted = record.resources.values().filter(|row| row.foreseen.leaves_interfaces && row.status == Status::Deleted);
-        let released_at = deleted.map(|row| row.started_at + Millis::from(LAMBDA_RELEASE_USUAL) * 1000).max().unwrap_or(0);
+        let released_at = deleted.map(|row| row.delete.started_at + Millis::from(LAMBDA_RELEASE_USUAL) * 1000).max().unwrap_or(0);
         let until_release = released_at.saturating_sub(now) as f64 / 1000.0;
         let is_open = |node: &Node| record.resources.get(&node.id).is_some_and(|row| !row.status.is_settled());
         let places = graph

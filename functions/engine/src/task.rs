@@ -319,12 +319,12 @@ impl RunRecord {
     pub fn was_deleted(&mut self, result: &TaskResult) {
         if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {
             // The question whether it still exists was a task like any other, so a delete in progress was in flight for it.
-            let ended_at = result.ended_at.max(resource.started_at);
+            let ended_at = result.ended_at.max(resource.delete.started_at);
             let asked = if resource.status == Status::InProgress { resource.change(Status::InFlight, ended_at) } else { Ok(()) };
             let changed = asked.and_then(|()| resource.change(Status::Deleted, ended_at));
-            (resource.reason, resource.already) = (result.reason.clone(), result.already);
+            (resource.reason, resource.delete.already) = (result.reason.clone(), result.already);
             resource.message = result.message.as_deref().map(text::display);
-            resource.final_snapshot.clone_from(&result.final_snapshot);
+            resource.delete.final_snapshot.clone_from(&result.final_snapshot);
             self.stop_if_illegal(&result.id, changed);
         }
     }

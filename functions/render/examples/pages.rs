@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::path::PathBuf;
 
-use ebb_engine::stored::record::Ended;
+use ebb_engine::stored::record::{DeleteRecord, Ended};
 use ebb_engine::sweep::summary::{LocationOutcome, SweepReport};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::{Code, Millis, Preflight, Reason, RunResult};
@@ -81,9 +81,8 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
             resource_type: resource_type.to_owned(),
             physical_id: physical_id.to_owned(),
             status: Status::Deleted,
-            started_at: START + from * 100,
-            ended_at: START + to * 100,
             waited_for: (!waited_for.is_empty()).then(|| format!("Shop/{waited_for}")),
+            delete: DeleteRecord { started_at: START + from * 100, ended_at: START + to * 100, ..DeleteRecord::default() },
             ..ResourceRecord::default()
         };
         record.resources.insert(format!("Shop/{name}"), resource);
@@ -100,13 +99,13 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
 fn partial() -> Result<RunRecord, serde_json::Error> {
     let mut record = whole()?;
     if let Some(group) = record.resources.get_mut("Shop/VpcCacheGroup") {
-        (group.status, group.ended_at) = (Status::Failed, START + 2_097_000);
+        (group.status, group.delete.ended_at) = (Status::Failed, START + 2_097_000);
         group.reason = Some(Reason::aws("DependencyViolation"));
         group.message =
             Some("not deleted after 30 min; last: held by eni-0c2d81f4ab37e9150 (ElastiCache sessions-dev)".to_owned());
     }
     if let Some(vpc) = record.resources.get_mut("Shop/Vpc") {
-        (vpc.status, vpc.started_at, vpc.ended_at) = (Status::Blocked, 0, 0);
+        (vpc.status, vpc.delete.started_at, vpc.delete.ended_at) = (Status::Blocked, 0, 0);
         vpc.reason = Some(Code::Blocked.into());
         vpc.message = Some("needed by Shop/VpcCacheGroup".to_owned());
         vpc.waited_for = Some("Shop/VpcCacheGroup".to_owned());
@@ -139,7 +138,7 @@ fn dry_run() -> Result<RunRecord, serde_json::Error> {
         ("Shop/Sessions", Code::Protected, "deletion protection is on"),
     ] {
         if let Some(row) = record.resources.get_mut(id) {
-            row.preflight_result = Some(Preflight::Refuses { reason, message: message.to_owned() });
+            row.check.result = Some(Preflight::Refuses { reason, message: message.to_owned() });
         }
     }
     let message = "2 resources would stop the teardown: Assets (DataGuard), Sessions (Protected); nothing was changed";

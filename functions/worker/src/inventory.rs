@@ -60,14 +60,15 @@ impl<'a> StoredInventory<'a> {
         let found = record::read(&*self.bucket, self.run).await?;
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
         let deleted = record.resources.values().filter(|row| row.status == Status::Deleted);
-        let left_behind = deleted.flat_map(|row| row.blockers.staying(true)).map(|(identity, _)| identity.clone()).collect();
+        let left_behind =
+            deleted.flat_map(|row| row.check.blockers.staying(true)).map(|(identity, _)| identity.clone()).collect();
         let blocked = record.resources.values().filter(|row| row.status == Status::Blocked);
         let blocked: Vec<Identity> = blocked
             .map(|row| Identity { resource_type: row.resource_type.clone(), physical_id: row.physical_id.clone() })
             .collect();
         let recorded = |row: ResourceRecord| Recorded {
             course: match row.status {
-                _ if row.shared.is_some() => Course::Stays,
+                _ if row.stay.shared.is_some() => Course::Stays,
                 Status::Deleted => Course::Deleted,
                 Status::Waiting | Status::InFlight | Status::InProgress => Course::Goes,
                 Status::Retained | Status::Skipped | Status::Failed | Status::Blocked => Course::Stays,

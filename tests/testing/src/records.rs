@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_api::payload::PlanNext;
-use ebb_engine::stored::record::{Answer, Ended, RECORD_VERSION, StateDigests};
+use ebb_engine::stored::record::{Answer, CheckRecord, DeleteRecord, Ended, RECORD_VERSION, StateDigests};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::{Code, Millis, Preflight, Reason, RunResult};
 use serde_json::json;
@@ -57,10 +57,13 @@ pub fn resource(resource_type: &str, status: Status) -> ResourceRecord {
     ResourceRecord {
         resource_type: resource_type.into(),
         status,
-        started_at: if begun { T + 10_000 } else { 0 },
-        ended_at: if status.is_settled() { T + 20_000 } else { 0 },
-        wave: u64::from(begun),
-        ms: if begun { 1_250 } else { 0 },
+        delete: DeleteRecord {
+            started_at: if begun { T + 10_000 } else { 0 },
+            ended_at: if status.is_settled() { T + 20_000 } else { 0 },
+            wave: u64::from(begun),
+            ms: if begun { 1_250 } else { 0 },
+            ..DeleteRecord::default()
+        },
         ..ResourceRecord::default()
     }
 }
@@ -69,9 +72,7 @@ pub fn resource(resource_type: &str, status: Status) -> ResourceRecord {
 pub fn partial() -> RunRecord {
     let mut record = record();
     let at = |resource: ResourceRecord, from: Millis, to: Millis, wave: u64| ResourceRecord {
-        started_at: T + from,
-        ended_at: T + to,
-        wave,
+        delete: DeleteRecord { started_at: T + from, ended_at: T + to, wave, ..resource.delete },
         ..resource
     };
     let because = |resource: ResourceRecord, reason: Reason, message: &str| ResourceRecord {
@@ -91,12 +92,15 @@ pub fn partial() -> RunRecord {
     );
     let in_use = "a resource <dependency> & its \"lock\" are in use";
     let network = resource("AWS::EC2::NatGateway", Status::Deleted);
-    let key = resource("AWS::KMS::Key", Status::Deleted);
+    let mut key = named(at(resource("AWS::KMS::Key", Status::Deleted), 12_000, 13_000, 2), "1234abcd");
+    key.delete.already = true;
+    let mut hook = at(hook, 12_000, 40_000, 2);
+    hook.delete.callback_context = json!({"token": SECRET}).into();
     record.resources = BTreeMap::from([
         ("S/Queue".into(), named(at(resource("AWS::SQS::Queue", Status::Deleted), 10_000, 11_000, 1), "orders")),
         ("S/Nat".into(), at(network, 10_000, 130_000, 1)),
-        ("S/Key".into(), ResourceRecord { already: true, ..named(at(key, 12_000, 13_000, 2), "1234abcd") }),
-        ("S/Hook".into(), ResourceRecord { callback_context: json!({"token": SECRET}).into(), ..at(hook, 12_000, 40_000, 2) }),
+        ("S/Key".into(), key),
+        ("S/Hook".into(), hook),
         ("S/HookFn".into(), blocked("AWS::Lambda::Function", "S/Hook")),
         ("S/Table".into(), named(resource("AWS::DynamoDB::Table", Status::Retained), "orders-table")),
         (
@@ -126,7 +130,7 @@ pub fn partial() -> RunRecord {
         ),
     ]);
     if let Some(child) = record.resources.get_mut("S/Child") {
-        child.started_at = 0;
+        child.delete.started_at = 0;
         child.waited_for = Some("S~Child/Role".into());
     }
     record.stacks.insert("S~Child".into(), StateDigests { before: "c".into(), after: "c".into(), removed: false });
@@ -142,7 +146,10 @@ pub fn dry() -> RunRecord {
     let mut record = record();
     record.run.dry_run = true;
     let preflight_result = Preflight::Refuses { reason: Code::Protected, message: "deletion protection is on".into() };
-    let table = ResourceRecord { preflight_result: Some(preflight_result), ..resource("AWS::DynamoDB::Table", Status::Waiting) };
+    let table = ResourceRecord {
+        check: CheckRecord { result: Some(preflight_result), ..CheckRecord::default() },
+        ..resource("AWS::DynamoDB::Table", Status::Waiting)
+    };
     record.resources = BTreeMap::from([
         ("S/Queue".into(), resource("AWS::SQS::Queue", Status::Waiting)),
         ("S/Table".into(), table),

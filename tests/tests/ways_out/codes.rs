@@ -163,7 +163,7 @@ fn with_trouble(app: App, trouble: Trouble) -> App {
 async fn first_run(app: &App, code: Code) -> RunOutput {
     let output = app.tear_down(json!({})).await;
     let has_code = |row: &ResourceRecord| {
-        row.has_reason(code) || matches!(row.preflight_result, Some(Preflight::Refuses { reason, .. }) if reason == code)
+        row.has_reason(code) || matches!(row.check.result, Some(Preflight::Refuses { reason, .. }) if reason == code)
     };
     assert!(app.record(&output).resources.values().any(has_code) && app.state("S").is_some(), "{code}: {output:?}");
     output

@@ -77,28 +77,28 @@ pub enum Awaited {
 impl ResourceWait {
     /// Returns what the resource waits for, and until when, or `None` if it does not wait.
     fn from_row(row: &ResourceRecord) -> Option<ResourceWait> {
-        if row.is_being_deleted() && matches!(row.last_call, Some(LastCall::Waits { .. })) {
+        if row.is_being_deleted() && matches!(row.delete.last_call, Some(LastCall::Waits { .. })) {
             return Some(ResourceWait { awaited: Awaited::EndOfUse, until: None });
         }
-        let is_in_use =
-            row.remedy == Some(Remedy::EndUse) || row.callback_context.error.as_ref().is_some_and(|error| error.in_use);
+        let is_in_use = row.delete.remedy == Some(Remedy::EndUse)
+            || row.delete.callback_context.error.as_ref().is_some_and(|error| error.in_use);
         let awaited = match row.reason {
-            _ if row.waits_until == 0 => return None,
+            _ if row.delete.waits_until == 0 => return None,
             _ if !row.is_being_deleted() => Awaited::Check,
             None => Awaited::Delete,
             Some(Reason::Ebb(Code::NotReleased)) => Awaited::Release,
             // A database that AWS is still creating gives the same error as one that is in use.
-            Some(_) if matches!(row.remedy, Some(Remedy::Wait(_))) => Awaited::EndOfError,
+            Some(_) if matches!(row.delete.remedy, Some(Remedy::Wait(_))) => Awaited::EndOfError,
             Some(_) if is_in_use => Awaited::EndOfUse,
             Some(_) => Awaited::EndOfError,
         };
-        Some(ResourceWait { awaited, until: Some(row.waits_until) })
+        Some(ResourceWait { awaited, until: Some(row.delete.waits_until) })
     }
 }
 
 /// Why a resource is not deleted.
 fn why(row: &ResourceRecord) -> Option<&str> {
-    match &row.preflight_result {
+    match &row.check.result {
         _ if row.status == Status::Deleted => None,
         Some(Preflight::Unknown { message, .. }) if row.is_open() => Some(message),
         _ => row.message.as_deref(),
@@ -112,10 +112,10 @@ impl RunProgress {
     /// Returns how far a run is, by its record: the status of each resource and, with a `graph`, the typical time until the end.
     /// `graph` has the resources that the states still record.
     pub fn from_record(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
-        let spent = |row: &ResourceRecord| match row.started_at {
+        let spent = |row: &ResourceRecord| match row.delete.started_at {
             0 => None,
             started if row.is_being_deleted() => Some(now.saturating_sub(started)),
-            started => (row.status == Status::Deleted).then(|| row.ended_at.saturating_sub(started)),
+            started => (row.status == Status::Deleted).then(|| row.delete.ended_at.saturating_sub(started)),
         };
         // The first wave can find that the data of a marked key is gone. The run then deletes what it was going to leave.
         let is_decided = record.run.dry_run || record.has_begun() || record.ended.is_some();
@@ -129,7 +129,7 @@ impl RunProgress {
             is_guarded: row.guard().is_some(),
             why: why(row).map(|why| text::brief(why, MAX_WHY)),
             wait: ResourceWait::from_row(row),
-            part_of: row.shared.as_ref().and_then(|shared| shared.part_of.clone()),
+            part_of: row.stay.shared.as_ref().and_then(|shared| shared.part_of.clone()),
         };
         let left_ms = graph.map(|graph| {
             let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());

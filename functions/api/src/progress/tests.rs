@@ -67,7 +67,7 @@ fn the_interfaces_of_a_deleted_function_count_until_their_twenty_minutes_are_ove
     let whole = graph(json!([["Fn", "AWS::Lambda::Function", "api", {}, ["Subnet"]], subnet]));
     let mut record = waves::begin(Run::default(), &whole, BTreeMap::new(), Vec::new(), START);
     let function = record.resources.get_mut("S/Fn").unwrap();
-    (function.foreseen.leaves_interfaces, function.status, function.started_at) = (true, Status::Deleted, START);
+    (function.foreseen.leaves_interfaces, function.status, function.delete.started_at) = (true, Status::Deleted, START);
     let rest = graph(json!([subnet]));
     let minutes_left =
         |after: Millis| RunProgress::from_record(&record, Some(&rest), START + after * MINUTE).left_ms.unwrap() / MINUTE;

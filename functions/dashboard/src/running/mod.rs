@@ -115,7 +115,7 @@ fn execution(arn: &str) -> Markup {
 
 #[cfg(test)]
 mod tests {
-    use ebb_engine::stored::record::RECORD_VERSION;
+    use ebb_engine::stored::record::{DeleteRecord, RECORD_VERSION};
     use ebb_engine::{ResourceRecord, RunRecord, Status};
     use ebb_model::Code;
     use serde_json::json;
@@ -129,10 +129,9 @@ mod tests {
         let run = run(&fixture.machines.run("x", "Shop"), "Shop");
         let subnet = ResourceRecord {
             status: Status::InProgress,
-            started_at: T,
-            waits_until: T + 1_200_000,
             reason: Some(Code::NotReleased.into()),
             message: Some("eni-1 is in it".into()),
+            delete: DeleteRecord { started_at: T, waits_until: T + 1_200_000, ..DeleteRecord::default() },
             ..ResourceRecord::default()
         };
         let (key, resources) = (run.key().run_record(&run.run_id), [("Shop/Subnet".to_owned(), subnet)].into());

@@ -18,7 +18,7 @@ pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
             Status::Retained if record.is_state_removed(id) => (false, "it blocks a resource that the request retained"),
             _ => continue,
         };
-        for (identity, _) in row.blockers.staying(is_deleted) {
+        for (identity, _) in row.check.blockers.staying(is_deleted) {
             if seen.insert((&identity.resource_type, &identity.physical_id)) {
                 let (resource_type, physical_id) = (identity.resource_type.clone(), identity.physical_id.clone());
                 left.push(Behind { id: text::display(id), resource_type, physical_id, why: why.to_owned() });
@@ -34,11 +34,16 @@ mod tests {
 
     use super::*;
     use crate::ResourceRecord;
+    use crate::stored::record::CheckRecord;
 
     fn row(status: Status, class: Class, physical_id: &str) -> ResourceRecord {
         let identity = Some(Identity { resource_type: "AWS::Some::Thing".into(), physical_id: physical_id.into() });
         let blocker = Blocker { name: "it".into(), class, identity, explanation: None };
-        ResourceRecord { status, blockers: check(&[blocker], Permits::default()).blockers, ..ResourceRecord::default() }
+        ResourceRecord {
+            status,
+            check: CheckRecord { blockers: check(&[blocker], Permits::default()).blockers, ..CheckRecord::default() },
+            ..ResourceRecord::default()
+        }
     }
 
     #[test]

@@ -311,10 +311,10 @@ impl ChosenLeftovers {
             record.reopen(&id);
             record.settle(&id, Status::Retained, bar.code, &bar.why);
             let (Some(row), Some(entry)) = (record.resources.get_mut(&id), self.listed.entries.get(&id)) else { continue };
-            row.existence = (entry.can_be_asked() || entry.probe().is_some()).then_some(Existence::NotAsked);
+            row.stay.existence = (entry.can_be_asked() || entry.probe().is_some()).then_some(Existence::NotAsked);
             if bar.code == Code::RecordGone {
-                row.existence = Some(Existence::Gone);
-                row.already = true;
+                row.stay.existence = Some(Existence::Gone);
+                row.delete.already = true;
             }
             if row.physical_id.is_empty() {
                 row.physical_id.clone_from(&entry.physical_id);

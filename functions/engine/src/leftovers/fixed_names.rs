@@ -74,7 +74,7 @@ pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for wha
 /// Returns the warning that the next deployment will fail at the name of a leftover, if it will. It is for a run after which no
 /// state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
-    let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
+    let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.stay.shared.is_none());
     let orphans = record.traces.candidates.iter().filter(|it| it.has_entry() && it.facts.takes_name == Some(true));
     let mut names = Vec::new();
     let mut nested = "";

@@ -87,7 +87,7 @@ impl RunRecord {
         let wholes = &self.traces.listed.wholes;
         let whole_of = |part: &&str| wholes.get(*part).filter(|whole| whole.ends_part).map(|whole| whole.id.as_str());
         let is_gone = |id: &str| {
-            self.resources.get(id).is_some_and(|row| row.status == Status::Deleted || row.existence == Some(Existence::Gone))
+            self.resources.get(id).is_some_and(|row| row.status == Status::Deleted || row.stay.existence == Some(Existence::Gone))
         };
         std::iter::successors(Some(id), whole_of).take(wholes.len() + 1).any(is_gone)
     }
@@ -130,7 +130,8 @@ impl RunRecord {
             _ if holder.may_need_a_key() && self.traces.other_copies.contains_key(id) => false,
             // Only Ebb's own delete shows that no snapshot, backup or replica is left of it.
             HolderKind::Lasting if !entry.is_copy() => {
-                self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already) && !leaves_copy(self, id)
+                self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.delete.already)
+                    && !leaves_copy(self, id)
             }
             _ => self.is_leftover_gone(id),
         };
@@ -143,7 +144,7 @@ impl RunRecord {
         let region = &self.run.region;
         let shows_it = |(id, entry): (&String, &Entry)| {
             // An entry is also gone if a later resource has its name. Only a delete shows that the name is free.
-            let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
+            let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.delete.already);
             // A candidate also counts as gone if AWS has a newer resource with its name, and the choice may be about that one.
             let is_only_for_candidate = [id, &entry.id].contains(&&holder.id) && !holder.may_be_for_restored();
             let is_its_choice = holder.is_entry(entry, region) && (entry.probe().is_none() || is_only_for_candidate);

@@ -69,7 +69,7 @@ impl Outcome {
 /// Returns the code with which the check of `row` has refused the delete. The worker also refuses what has changed in the list
 /// during the run.
 fn refusal(row: &ResourceRecord) -> Option<Code> {
-    let Some(Preflight::Refuses { reason, .. }) = row.preflight_result else { return None };
+    let Some(Preflight::Refuses { reason, .. }) = row.check.result else { return None };
     (row.has_reason(reason) && !matches!(reason, Code::Retained | Code::RetainedByRequest)).then_some(reason)
 }
 
@@ -87,7 +87,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let listed = &record.traces.listed;
     // A part stays with its whole, which needs attention in its place.
     let has_whole = listed.wholes.get(id).is_some_and(|whole| !record.is_leftover_gone(&whole.id));
-    if row.needs_outside || has_whole || listed.left_again.contains(id) || entry.dismissed || entry.is_routine() {
+    if row.stay.needs_outside || has_whole || listed.left_again.contains(id) || entry.dismissed || entry.is_routine() {
         return None;
     }
     let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {
@@ -104,7 +104,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (None, Code::NotChecked) => None,
         // No sweep deletes such a log group, so it would stay for ever. Many that Ebb lists have never existed.
         (None, _) if entry.cause == Some(LeftBy::SparedLogs) && !entry.facts.is_only_retained => {
-            Some((entry.facts.confirmable && row.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
+            Some((entry.facts.confirmable && row.stay.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
         }
         // No command would delete it before the data that needs it is gone.
         (None, _) if entry.facts.was_candidate && is_held(record, id) => return None,
@@ -112,7 +112,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
             entry.facts.confirmable.then_some(CONFIRM)
         }
         // Ebb only expects it to exist, and the next run asks AWS again.
-        (None, _) if entry.unverified && row.existence == Some(Existence::Unknown) => return None,
+        (None, _) if entry.unverified && row.stay.existence == Some(Existence::Unknown) => return None,
         (None, _) if entry.never().is_some() => None,
         (None, _) => return None,
     };
@@ -141,6 +141,7 @@ mod tests {
 
     use super::*;
     use crate::Status;
+    use crate::stored::record::{CheckRecord, StayRecord};
 
     /// The notes of a table that was protected last time, after a run in which it has ended so.
     fn after(status: Status, code: Code, is_from_check: bool, is_unasked: bool) -> Notes {
@@ -151,7 +152,12 @@ mod tests {
         let (mut entry, mut record): (Entry, _) = (serde_json::from_value(entry).unwrap(), RunRecord::default());
         (record.run.options.only_leftovers, record.run.options.delete_data) = (Some(OnlyLeftovers::All), true);
         let preflight_result = is_from_check.then(|| Preflight::Refuses { reason: code, message: String::new() });
-        let row = ResourceRecord { status, reason: Some(code.into()), preflight_result, ..ResourceRecord::default() };
+        let row = ResourceRecord {
+            status,
+            reason: Some(code.into()),
+            check: CheckRecord { result: preflight_result, ..CheckRecord::default() },
+            ..ResourceRecord::default()
+        };
         record.resources.insert("S/T".into(), row);
         record.traces.listed.unasked.extend(is_unasked.then(|| "S/T".to_owned()));
         Outcome::from_record(&record, "S/T", &entry).unwrap().apply(&mut entry.notes);
@@ -169,7 +175,12 @@ mod tests {
             [(Existence::Exists, false, Some(CONFIRM)), (Existence::Unknown, false, None), (Existence::Exists, true, None)]
         {
             let (reason, existence) = (Some(Code::Retained.into()), Some(existence));
-            let row = ResourceRecord { status: Status::Retained, reason, existence, needs_outside, ..ResourceRecord::default() };
+            let row = ResourceRecord {
+                status: Status::Retained,
+                reason,
+                stay: StayRecord { existence, needs_outside, ..StayRecord::default() },
+                ..ResourceRecord::default()
+            };
             let found = stuck(&RunRecord::default(), "S/Db", &row, &entry);
             assert_eq!(found.map(|stuck| stuck.way_out.unwrap()).as_deref(), way_out);
         }

@@ -21,7 +21,7 @@ pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &
         let Some(row) = record.resources.get(&node.id) else { continue };
         let state = states.get(node.stack.as_str());
         // A resource without a state is a leftover, whose row is saved already.
-        let is_retained = row.is_retained() && row.shared.is_none() && state.is_some();
+        let is_retained = row.is_retained() && row.stay.shared.is_none() && state.is_some();
         if is_retained || leaves_copy(record, node) {
             let mut saved = state.map_or_else(|| node.row.to_record(), |state| state.record_of(&node.row));
             if !is_retained {

@@ -102,7 +102,7 @@ impl Tally {
         left.retain(|entry| !(entry.dismissed && entry.is_begun_create()));
         let mut tally = Tally::default();
         for entry in left.iter().filter(|entry| entry.kind != Kind::PendingDeletion) {
-            let is_shared = record.resources.get(&entry.id).is_some_and(|row| row.is_recorded_twice);
+            let is_shared = record.resources.get(&entry.id).is_some_and(|row| row.stay.is_recorded_twice);
             tally.add("", entry);
             if is_shared {
                 tally.add(SHARED, entry);

@@ -220,7 +220,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         && let Some(row) = resource
         && let Some(days) = record.traces.waiting_days.get(id)
     {
-        facts.aws_deletes_at = Some(row.started_at.max(record.started_at) + days * DAY);
+        facts.aws_deletes_at = Some(row.delete.started_at.max(record.started_at) + days * DAY);
     }
     let construct_path = resource.and_then(|row| row.construct_path.as_deref()).map(text::display);
     Entry {
@@ -316,19 +316,19 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let new_entry = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
     match row.status {
         // The state of its whole is its trace.
-        Status::Retained if row.left_to.is_some() => None,
+        Status::Retained if row.stay.left_to.is_some() => None,
         // The other stack's state is the trace of a shared resource.
         Status::Retained
-            if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
+            if row.is_retained() && row.stay.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
         {
             let mut left = new_entry(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))?;
-            if matches!(row.preflight_result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
+            if matches!(row.check.result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
                 (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
                 left.facts.made = None;
             }
             Some(left)
         }
-        Status::Deleted if ebb_catalog::is_kms_key(&row.resource_type) && !row.already => {
+        Status::Deleted if ebb_catalog::is_kms_key(&row.resource_type) && !row.delete.already => {
             new_entry(Kind::PendingDeletion, &super::why_key_waits(&record.run))
         }
         _ => None,
@@ -342,12 +342,12 @@ pub(super) fn leaves_copy(record: &RunRecord, id: &str) -> bool {
 
 /// Makes the entry for the final snapshot or the backups of a resource, if it has left any.
 fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
-    let context = &row.callback_context;
+    let context = &row.delete.callback_context;
     // Such a snapshot exists also if AWS has refused the delete after it.
     let is_taken_before = ebb_catalog::find(&row.resource_type).snapshot == Some(ebb_catalog::Snapshot::BeforeDelete);
     let snapshot = match row.status {
         _ if ebb_catalog::find(&row.resource_type).snapshot.is_none() => None,
-        Status::Deleted => row.final_snapshot.clone(),
+        Status::Deleted => row.delete.final_snapshot.clone(),
         // AWS continues the delete, and the next run does not know the name of the snapshot.
         _ if row.is_being_deleted() || context.requested_at.is_some() || is_taken_before => {
             context.final_snapshot.as_deref().map(FinalSnapshot::unsure)

@@ -113,7 +113,7 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
     if !holder.kind.is_choice() {
         return holder.ends_with_marked(&node.row.resource_type);
     }
-    let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
+    let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.delete.already);
     is_about(holder, &node.row, &record.run.region) || is_name_free && holder.has_name_of(&node.row, &record.run.region)
 }
 

@@ -105,7 +105,7 @@ pub fn graph_with_holders(mut graph: Graph, record: &RunRecord) -> Result<Graph>
 
 /// Says whether the run retains the resource `id`, or shares it with another stack.
 fn stays(record: &RunRecord, id: &str) -> bool {
-    record.resources.get(id).is_some_and(|row| row.is_retained() || row.shared.is_some())
+    record.resources.get(id).is_some_and(|row| row.is_retained() || row.stay.shared.is_some())
 }
 
 /// Says whether snapshots and backups can need this resource: a key or an option group. The table of what stays says the same for

@@ -107,7 +107,7 @@ mod tests {
             ["Api", "AWS::Lambda::Function", "api", {"Environment": {"Variables": {"TABLE_NAME": "orders"}}}, ["Orders"]],
         ]));
         assert_eq!(marks(&record, &graph), [], "a key has a mark of its own");
-        record.resources.get_mut("S/Api").unwrap().needs_outside = true;
+        record.resources.get_mut("S/Api").unwrap().stay.needs_outside = true;
         assert_eq!(marks(&record, &graph), [("Orders".into(), "S/Api".into(), false)]);
         record.traces.listed.adopted.insert("S/Api".into());
         assert_eq!(marks(&record, &graph), []);

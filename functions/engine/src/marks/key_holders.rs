@@ -161,7 +161,7 @@ fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
 /// over.
 fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
     // The stack that takes data over can give it a new key.
-    let is_handed_over = row.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
+    let is_handed_over = row.stay.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
     let is_left = Cause::from_retained_row(row).is_some_and(|cause| cause != Cause::Shared);
     is_handed_over || is_left && !ebb_catalog::is_custom_resource(&node.row.resource_type)
 }

@@ -47,8 +47,8 @@ pub(super) fn complete_record(record: &mut RunRecord) {
         run_error.refusal = run_error.refusal.or_else(|| refusal(run_error.run_result, &run_error.message));
     }
     add_kinds(&record.warnings, &mut record.warning_kinds);
-    for row in record.resources.values_mut().filter(|row| row.status == Status::Deleted && row.final_snapshot.is_none()) {
-        row.final_snapshot = final_snapshot(row.message.as_deref());
+    for row in record.resources.values_mut().filter(|row| row.status == Status::Deleted && row.delete.final_snapshot.is_none()) {
+        row.delete.final_snapshot = final_snapshot(row.message.as_deref());
     }
 }
 
@@ -97,7 +97,7 @@ mod tests {
             "S/C": row("no final snapshot"),
         });
         let record = migrate::run_record(record.to_string().as_bytes()).unwrap();
-        let snapshots = Vec::from_iter(record.resources.into_values().map(|row| row.final_snapshot));
+        let snapshots = Vec::from_iter(record.resources.into_values().map(|row| row.delete.final_snapshot));
         assert_eq!(snapshots, [Some(FinalSnapshot::taken("a-1")), Some(FinalSnapshot::unsure("b-1")), None]);
     }
 }

@@ -41,7 +41,7 @@ pub(crate) fn texts_of_keys(row: &Row) -> impl Iterator<Item = &str> {
 fn deleted_stores<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<&'a Node> {
     let is_deleted = |node: &&Node| {
         let leaves_copies = ebb_catalog::find(&node.row.resource_type).snapshot.is_some();
-        record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !(row.already && leaves_copies))
+        record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !(row.delete.already && leaves_copies))
     };
     graph.nodes().iter().filter(is_deleted).filter(|node| is_data(&node.row.resource_type)).collect()
 }

@@ -31,7 +31,7 @@ impl Ending {
     /// Settles the resource `id` with this status and code. It does nothing to a resource whose delete has begun. Only
     /// [`Ending::FOR_DATA`] applies to a resource that another stack records.
     pub(crate) fn give(self, record: &mut RunRecord, id: &str, why: &str) {
-        if record.resources.get(id).is_some_and(|row| row.is_open() && (row.shared.is_none() || self == Ending::FOR_DATA)) {
+        if record.resources.get(id).is_some_and(|row| row.is_open() && (row.stay.shared.is_none() || self == Ending::FOR_DATA)) {
             record.settle(id, self.status, self.code, why);
         }
     }

@@ -20,8 +20,8 @@ pub(crate) fn all_survivors(record: &RunRecord, nodes: &[Node], links: &Links<'_
 /// another resource gets its cause from that one.
 pub(crate) fn cause_of(row: &ResourceRecord) -> Option<Cause> {
     match Cause::from_retained_row(row)? {
-        Cause::Shared if row.shared.is_some() => None,
-        _ if row.needs_outside => Some(Cause::Neighbour),
+        Cause::Shared if row.stay.shared.is_some() => None,
+        _ if row.stay.needs_outside => Some(Cause::Neighbour),
         Cause::Request => Some(Cause::Request),
         _ => Some(Cause::Policy),
     }

@@ -153,7 +153,8 @@ impl NeighbourVerdict {
         if !record.run.options.delete_retained {
             return;
         }
-        let is_deleted = |id: &str| record.resources.get(id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
+        let is_deleted =
+            |id: &str| record.resources.get(id).is_some_and(|row| row.would_be_deleted() && row.stay.shared.is_none());
         let deleted = Vec::from_iter(self.admitted.iter().filter(|(id, _)| is_deleted(id)));
         for (id, principal) in deleted.iter().take(NAMED) {
             let id = text::display(without_digits(id));

@@ -65,7 +65,7 @@ impl DataKeys {
     /// What the run marks: the keys that it retains, lists or hands over. An alias stands for its key, if the run has that.
     pub fn needs<'a>(&self, record: &RunRecord, graph: &'a Graph) -> Vec<KeyNeed<'a>> {
         let is_spared = |node: &&Node| {
-            let is_left = record.resources.get(&node.id).is_some_and(|row| row.is_retained() || row.shared.is_some());
+            let is_left = record.resources.get(&node.id).is_some_and(|row| row.is_retained() || row.stay.shared.is_some());
             is_left && !record.traces.listed.adopted.contains(&node.id)
         };
         let mut needs = Vec::new();

@@ -51,7 +51,7 @@ impl Suspects {
     pub fn note(&self, record: &mut RunRecord) {
         for (id, own_since) in &self.own_since {
             if let Some(row) = record.resources.get_mut(id) {
-                row.own_since = *own_since;
+                row.check.own_since = *own_since;
             }
         }
     }

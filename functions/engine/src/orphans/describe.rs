@@ -127,7 +127,7 @@ fn emptiers_of(seen: &Unrecorded, emptied: &[EmptiedElsewhere<'_>]) -> BTreeSet<
 
 /// Whether an `earlier` teardown, which did not finish, has taken it out of the state. That run has listed what it has left.
 pub fn is_settled_in_run(seen: &Unrecorded, earlier: &RunRecord) -> bool {
-    let mut settled = earlier.resources.values().filter(|row| row.status == Status::Deleted || row.shared.is_some());
+    let mut settled = earlier.resources.values().filter(|row| row.status == Status::Deleted || row.stay.shared.is_some());
     earlier.at >= seen.seen_at && settled.any(|row| seen.is(&row.resource_type, &row.physical_id))
 }
 

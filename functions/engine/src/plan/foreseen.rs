@@ -24,13 +24,13 @@ impl RunRecord {
     /// gives `None` without one.
     pub fn as_dry_run(&self, graph: Option<&Graph>) -> Option<RunRecord> {
         let mut record = self.clone();
-        if record.resources.values().any(|row| row.shared.is_some() && row.status == Status::Waiting) {
+        if record.resources.values().any(|row| row.stay.shared.is_some() && row.status == Status::Waiting) {
             shared::foresee_in(&mut record, graph?);
         }
         record.run.dry_run = true;
         record.run_error = None;
         for row in record.resources.values_mut() {
-            if row.started_at > 0 || matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
+            if row.delete.started_at > 0 || matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
                 row.status = Status::Waiting;
             }
         }

@@ -207,12 +207,12 @@ fn blockers(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<Entry> {
             Action::Nothing | Action::Refuse(_) | Action::Warn => return None,
         })
     };
-    let mut entries: Vec<Entry> = row.blockers.listed.iter().filter_map(entry).collect();
+    let mut entries: Vec<Entry> = row.check.blockers.listed.iter().filter_map(entry).collect();
     // The list ends with what matters least, so the others are at most as bad as its last one.
-    if row.blockers.more > 0
+    if row.check.blockers.more > 0
         && let Some(&(kind, _)) = entries.last()
     {
-        let more = Affected { name: Some(count(row.blockers.more, "more thing")), ..affected(record, id) };
+        let more = Affected { name: Some(count(row.check.blockers.more, "more thing")), ..affected(record, id) };
         entries.push((kind, more));
     }
     entries

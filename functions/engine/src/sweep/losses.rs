@@ -83,7 +83,7 @@ pub fn deleted_data(record: &RunRecord, names: &ShortNames) -> Vec<String> {
     let mut bytes = 0;
     let mut more = 0;
     let mut logs = 0;
-    for (id, row) in record.resources.iter().filter(|(_, row)| row.status == Status::Deleted && !row.already) {
+    for (id, row) in record.resources.iter().filter(|(_, row)| row.status == Status::Deleted && !row.delete.already) {
         let entry = record.traces.listed.entries.get(id);
         if row.resource_type == LOG_GROUP {
             logs += 1;
@@ -91,7 +91,7 @@ pub fn deleted_data(record: &RunRecord, names: &ShortNames) -> Vec<String> {
             || ebb_catalog::parts::is_store(&row.resource_type) && ebb_catalog::can_hold_data(&row.resource_type)
         {
             let noun = entry.map_or_else(|| noun(&row.resource_type), Entry::noun);
-            let snapshot = if row.final_snapshot.is_some() { " (after a final snapshot)" } else { "" };
+            let snapshot = if row.delete.final_snapshot.is_some() { " (after a final snapshot)" } else { "" };
             let name = text::brief(&format!("{noun} {}{snapshot}", names.short_name(&record.run.stack, id)), 120);
             bytes += name.len();
             if bytes <= MAX_DELETED_BYTES { named.push(name) } else { more += 1 }

@@ -14,7 +14,7 @@ use super::{helpers, remnants};
 use crate::marks::choices;
 use crate::needs::{Links, retain_with_survivors};
 use crate::retention::causes::blocking_survivors;
-use crate::stored::record::{RECORD_VERSION, StateDigests};
+use crate::stored::record::{RECORD_VERSION, StateDigests, StayRecord};
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
 
 /// The handler of a custom resource would use a mask as data.
@@ -92,14 +92,14 @@ fn add_resource(record: &mut RunRecord, graph: &Graph, links: &Links<'_>, n: usi
         construct_path: node.row.construct_path.clone(),
         physical_id,
         is_remnant: node.row.remnant.is_some(),
-        is_chosen_earlier: node.is_adopted_after_choice(),
+        stay: StayRecord { is_chosen_earlier: node.is_adopted_after_choice(), ..StayRecord::default() },
         ..ResourceRecord::default()
     };
     let row = record.resources.entry(node.id.clone()).or_insert(waiting);
     match check(&record.run, node) {
-        Ok(preflight_result) => row.preflight_result = preflight_result,
+        Ok(preflight_result) => row.check.result = preflight_result,
         Err((_, code, why)) if helpers::waits_from_the_start(graph, links, n, code) => {
-            row.goes_with_target = true;
+            row.delete.goes_with_target = true;
             row.reason = Some(code.into());
             row.message = Some(why);
         }

@@ -29,26 +29,33 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
     for node in answered {
         let in_progress = |r: &&ResourceRecord| r.status == Status::InProgress && !r.has_reason(Code::WorkerCrashed);
         let Some(resource) = state.row(node).filter(in_progress) else { continue };
-        if resource.unknown_since > 0 && state.record.at.saturating_sub(resource.unknown_since) >= LONGEST_UNAVAILABLE {
+        if resource.check.unknown_since > 0 && state.record.at.saturating_sub(resource.check.unknown_since) >= LONGEST_UNAVAILABLE
+        {
             let message = format!("for 10 minutes: {}", resource.message.as_deref().unwrap_or("no answer"));
             state.settle(node, Status::Failed, Code::Unavailable, message);
             continue;
         }
         let timeout = state.timeout(node);
         // While AWS throttles every call, the delete has not begun.
-        let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
+        let begun_at = if resource.delete.accepted_at > 0 {
+            resource.delete.accepted_at
+        } else {
+            resource.delete.started_at + LONGEST_THROTTLE
+        };
         let begun_at = resource.begun_again_at().unwrap_or(begun_at);
         let elapsed = state.record.at.saturating_sub(begun_at);
-        let context = &resource.callback_context;
+        let context = &resource.delete.callback_context;
         let failure = match &context.failure {
             Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
             None if elapsed >= timeout => timed_out(state, node, resource, timeout),
             _ => {
                 let error_deadline = context.error.as_ref().and_then(|error| error.until);
-                let worker_deadline = (resource.unknown_since > 0).then_some(resource.unknown_since + LONGEST_UNAVAILABLE);
+                let worker_deadline =
+                    (resource.check.unknown_since > 0).then_some(resource.check.unknown_since + LONGEST_UNAVAILABLE);
                 let delete_deadline = begun_at + timeout + if context.failure.is_some() { RESTORE } else { 0 };
                 if let Some(resource) = state.row_mut(node) {
-                    resource.waits_until = error_deadline.into_iter().chain(worker_deadline).fold(delete_deadline, Millis::min);
+                    resource.delete.waits_until =
+                        error_deadline.into_iter().chain(worker_deadline).fold(delete_deadline, Millis::min);
                 }
                 continue;
             }
@@ -56,12 +63,12 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
         // Before the delete fails, another call undoes what the run has changed for it, unless AWS has accepted the delete.
         if context.failure.is_none() && context.has_to_undo() && context.requested_at.is_none() {
             if let Some(resource) = state.row_mut(node) {
-                resource.callback_context.fail(failure);
+                resource.delete.callback_context.fail(failure);
             }
             continue;
         }
         if let Some(resource) = state.row_mut(node) {
-            (resource.remedy, resource.last_error) = (failure.remedy, None);
+            (resource.delete.remedy, resource.delete.last_error) = (failure.remedy, None);
             (resource.reason, resource.message) = (Some(failure.reason), Some(text::display(&failure.message)));
         }
         let at = state.record.at;
@@ -75,11 +82,11 @@ fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, time
     let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
     let is_said = matches!(&resource.reason, Some(Reason::Aws(code)) if !ebb_catalog::THROTTLES.contains(&code.as_str()));
-    let unsaid = if is_said { None } else { resource.last_error.as_ref() };
+    let unsaid = if is_said { None } else { resource.delete.last_error.as_ref() };
     let before = unsaid.map(|error| format!("; the last error of AWS: {error}"));
     let message = format!("not deleted after {}{last}{}", words::duration(timeout), before.unwrap_or_default());
     // After a time that the request has shortened, it is too early to say that waiting does not help.
-    let remedy = if timeout >= state.critical_path.timeout(node) { resource.remedy } else { None };
+    let remedy = if timeout >= state.critical_path.timeout(node) { resource.delete.remedy } else { None };
     // AWS does not delete a resource that is in use, so another run would not help.
     let by = state.graph.needed_by(node).iter().find(|&&by| state.row(by).is_some_and(ResourceRecord::is_retained));
     if is_in_use(resource)
@@ -93,7 +100,7 @@ fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, time
 
 /// Says whether the last answer of its delete was that the resource is in use.
 fn is_in_use(resource: &ResourceRecord) -> bool {
-    let error = resource.callback_context.error.as_ref();
+    let error = resource.delete.callback_context.error.as_ref();
     error.is_some_and(|error| error.in_use && resource.reason.as_ref() == Some(&error.reason))
 }
 
@@ -140,7 +147,7 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
 fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
     let cause = |row: &ResourceRecord| match Cause::from_retained_row(row) {
         // A part is left to whichever stack deletes its whole, so it does not hold that.
-        Some(Cause::Shared) if row.shared.as_ref().is_some_and(|shared| shared.part_of.is_some()) => None,
+        Some(Cause::Shared) if row.stay.shared.as_ref().is_some_and(|shared| shared.part_of.is_some()) => None,
         // `shared` has decided what else stays with a resource that another stack records.
         Some(Cause::Shared) => Some(Cause::Skipped),
         None if row.has_reason(Code::Guarded) => Some(Cause::Guard),
@@ -243,7 +250,7 @@ impl Settling<'_, '_> {
             false if self.stays(node).all(|stay| stay.link != Link::Container) => format!("needed by {}, which stays", name(by)),
             false => format!("needed by {}, which stays and would be deleted with it", name(by)),
         };
-        let reason = match self.state.row(root).and_then(|row| row.existence) {
+        let reason = match self.state.row(root).and_then(|row| row.stay.existence) {
             Some(Existence::Unknown) => format!("{reason}; AWS did not say whether {} still exists", name(root)),
             _ => reason,
         };
@@ -307,9 +314,9 @@ impl Settling<'_, '_> {
             let last = self.state.last_before(node);
             self.state.waited_for(node, last);
             self.state.set(node, Status::Deleted);
-            let ended_at = last.and_then(|last| Some(self.state.row(last)?.ended_at));
+            let ended_at = last.and_then(|last| Some(self.state.row(last)?.delete.ended_at));
             if let Some((row, ended_at)) = self.state.row_mut(node).zip(ended_at) {
-                row.ended_at = ended_at;
+                row.delete.ended_at = ended_at;
             }
         }
     }

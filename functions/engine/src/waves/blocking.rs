@@ -58,7 +58,7 @@ pub(super) fn blocking_state(state: &PlanState<'_>, n: usize, all: &[BlockingSta
         Status::Skipped if resource.has_reason(Code::HandlerGone) => false,
         Status::Skipped => ebb_catalog::is_custom_resource(&row.resource_type) || resource.has_reason(Code::Guarded),
         Status::Deleted | Status::Retained => false,
-        Status::Waiting if resource.goes_with_target => false,
+        Status::Waiting if resource.delete.goes_with_target => false,
         Status::Waiting | Status::InFlight | Status::InProgress => return BlockingState::Open,
     };
     if blocks_all { BlockingState::BlocksAll } else { BlockingState::Free }

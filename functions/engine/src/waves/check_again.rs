@@ -28,7 +28,7 @@ pub(super) fn after_list_errors(record: &RunRecord, results: &[TaskResult]) -> V
     let mut results = results.to_vec();
     for result in &mut results {
         let Some((reason, row)) = result.list_error.take().zip(record.resources.get(&result.id)) else { continue };
-        let waited = if row.is_unchecked() { record.at.saturating_sub(row.unknown_since) } else { 0 };
+        let waited = if row.is_unchecked() { record.at.saturating_sub(row.check.unknown_since) } else { 0 };
         let limit = if is_throttled(&reason) { LIST_THROTTLED } else { NO_ANSWER };
         if waited < limit {
             let message = "AWS did not list its snapshots and backups".to_owned();
@@ -43,21 +43,21 @@ pub(super) fn after_list_errors(record: &RunRecord, results: &[TaskResult]) -> V
 /// Plans the next try of a check that had no result because of `reason`. Returns whether there is time for that try.
 /// `bookmark` is where the check was interrupted in a long list. If it has moved, the time limit starts again.
 pub(super) fn schedule(row: &mut ResourceRecord, reason: &Reason, bookmark: Option<&Value>, run_id: &str, at: Millis) -> bool {
-    let has_advanced = bookmark.is_some() && bookmark != row.callback_context.provider.as_ref();
+    let has_advanced = bookmark.is_some() && bookmark != row.delete.callback_context.provider.as_ref();
     if has_advanced {
-        row.callback_context.provider = bookmark.cloned();
+        row.delete.callback_context.provider = bookmark.cloned();
     }
     if has_advanced || !row.is_unchecked() {
-        row.unknown_since = at;
+        row.check.unknown_since = at;
     }
-    let waited = at.saturating_sub(row.unknown_since);
+    let waited = at.saturating_sub(row.check.unknown_since);
     // Each run gets another delay, so that the runs of a sweep take turns. The checks of one run get the same delay, so that
     // they are in one wave again and share their reads.
     let delay = if has_advanced || is_throttled(reason) { spread(run_id, at, AFTER_THROTTLE + waited / 10) } else { CHECK_AGAIN };
-    row.next_poll_at = at + delay;
+    row.delete.next_poll_at = at + delay;
     // Otherwise a single fault of AWS would refuse a stack whose check has been throttled for two minutes.
-    let was_throttled = matches!(&row.preflight_result, Some(Preflight::Unknown { reason, .. }) if is_throttled(reason));
+    let was_throttled = matches!(&row.check.result, Some(Preflight::Unknown { reason, .. }) if is_throttled(reason));
     let limit = if was_throttled || is_throttled(reason) { THROTTLED } else { NO_ANSWER };
-    row.waits_until = row.unknown_since + limit;
+    row.delete.waits_until = row.check.unknown_since + limit;
     waited < limit
 }

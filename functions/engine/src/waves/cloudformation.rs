@@ -75,7 +75,7 @@ pub fn note_added_resources(record: &mut RunRecord, graph: &Graph, runs: &[PastR
     });
     if others.iter().any(|node| node.row.may_be_imported) {
         for node in added {
-            record.resources.entry(node.id.clone()).and_modify(|row| row.is_added_later = true);
+            record.resources.entry(node.id.clone()).and_modify(|row| row.check.is_added_later = true);
         }
     }
 }
@@ -94,13 +94,13 @@ pub(super) fn about_stack<'r>(
     let mut telling = graph.by_id().to_vec();
     telling.retain(|&node| {
         let row = &nodes[node].row;
-        let is_own = |record: &ResourceRecord| record.shared.is_none() && (record.is_open() || record.is_retained());
+        let is_own = |record: &ResourceRecord| record.stay.shared.is_none() && (record.is_open() || record.is_retained());
         row_of(node).is_some_and(is_own) && !row.is_nested_stack() && row.remnant.is_none()
     });
     // Data is the likeliest to be as old as the stack. But a later deployment of cdkd may have created a log group without an event.
     telling.sort_by_key(|&node| {
         let Node { row, stack, .. } = &nodes[node];
-        let is_added_later = row_of(node).is_some_and(|record| record.is_added_later);
+        let is_added_later = row_of(node).is_some_and(|record| record.check.is_added_later);
         (is_added_later, row.resource_type == LOG_GROUP, !is_data(row), *stack != run.stack, !row.may_be_imported)
     });
     let (asked, physical_id) =
@@ -119,13 +119,13 @@ pub(super) fn about_stack<'r>(
         if record.has_reason(Code::RetainedByRequest) && is_whole && !is_data(row) {
             question.spared.extend(fingerprint_of(row, run));
         }
-        if !record.is_open() || record.shared.is_some() {
+        if !record.is_open() || record.stay.shared.is_some() {
             continue;
         }
         if removes_data(run, graph, node) || !may_empty(run, graph, links, &row_of, node).is_empty() {
             return None;
         }
-        if row.is_nested_stack() || record.goes_with_target {
+        if row.is_nested_stack() || record.delete.goes_with_target {
             continue;
         }
         let Some(fingerprint) = fingerprint_of(row, run) else {
@@ -137,7 +137,7 @@ pub(super) fn about_stack<'r>(
             question.parts.push(fingerprint);
         }
         // A result that comes from the state takes the place of a check.
-        if record.preflight_result.is_none() || record.checked_at > 0 {
+        if record.check.result.is_none() || record.check.checked_at > 0 {
             askers.push((node, frontier::has_preflight(run_record, record)));
         }
     }
@@ -161,7 +161,7 @@ pub(super) fn refuse_owned(state: &mut PlanState<'_>, owned: &Owned) {
         if owned.resources.contains(&fingerprint)
             && let Some(record) = state.row_mut(node)
         {
-            record.preflight_result = Some(Preflight::Refuses { reason: Code::InCloudFormation, message: owned.claim.clone() });
+            record.check.result = Some(Preflight::Refuses { reason: Code::InCloudFormation, message: owned.claim.clone() });
         }
     }
 }
@@ -217,20 +217,20 @@ pub(super) fn question(
         return None;
     }
     let is_emptier = helpers::is_emptier(graph, node);
-    if row.preflight {
+    if row.check.is_in_flight {
         let has_more = is_emptier || frontier::has_preflight(record, row) || frontier::asks_for_keys(record, graph, links, node);
         return Some(if has_more { OwnerQuestion::Also } else { OwnerQuestion::Only });
     }
     let emptied = if is_emptier { helpers::target(graph, links, node).and_then(|target| rows[target]) } else { None };
     let has_answer = emptied.into_iter().chain([row]).any(|row| frontier::is_checked(record, row));
-    let has_begun = row.accepted_at > 0 || !row.callback_context.is_empty();
+    let has_begun = row.delete.accepted_at > 0 || !row.delete.callback_context.is_empty();
     (!has_answer && !has_begun).then_some(OwnerQuestion::Also)
 }
 
 /// Notes whether CloudFormation has left the question unanswered, and warns if `confirmResources` overrides its claim.
 pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     if let Some(row) = state.row_mut(node) {
-        row.is_owner_unknown = result.owner_doubt == Some(OwnerDoubt::NoAnswer);
+        row.check.is_owner_unknown = result.owner_doubt == Some(OwnerDoubt::NoAnswer);
     }
     let confirmed = state.record.confirmation(&state.graph.nodes()[node]);
     if let (Some(OwnerDoubt::Claim(claim)), Some(confirmed)) = (&result.owner_doubt, confirmed) {
@@ -248,7 +248,7 @@ pub(super) fn refusal(state: &PlanState<'_>) -> Option<RunError> {
     }
     // This question stands for all resources, so it would not help to skip the one that has asked.
     let (asker, _) = about_stack(state.record, state.graph, &state.links, |n| state.row(n))?;
-    let row = state.row(asker).filter(|row| row.is_owner_unknown)?;
+    let row = state.row(asker).filter(|row| row.check.is_owner_unknown)?;
     let (_, why) = row.guard()?;
     let name = verbatim(&label::resource(&state.record.run.stack, state.id(asker), row.construct_path.as_deref()));
     let way_out = format!(". If it does not, name {name} in confirmResources");

@@ -24,12 +24,12 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
             existence = Existence::Exists;
         }
         if let Some(row) = state.row_mut(node) {
-            row.existence = Some(existence);
+            row.stay.existence = Some(existence);
             if may_be_held(row) {
-                row.blockers = result.and_then(|result| result.blockers.clone()).unwrap_or_default();
+                row.check.blockers = result.and_then(|result| result.blockers.clone()).unwrap_or_default();
             }
             if existence == Existence::Gone && row.status == Status::Retained {
-                (row.already, row.message) = (true, Some("it does not exist any more".into()));
+                (row.delete.already, row.message) = (true, Some("it does not exist any more".into()));
             }
         }
     }
@@ -57,7 +57,7 @@ pub(super) fn ask(state: &mut PlanState<'_>, context: PlanContext) -> Option<Ans
     state.record.wave += 1;
     for node in due {
         if let Some(row) = state.row_mut(node) {
-            row.existence = Some(Existence::Asked);
+            row.stay.existence = Some(Existence::Asked);
         }
     }
     Some(Answer { next: PlanNext::Wave, seconds: 0 })
@@ -65,5 +65,5 @@ pub(super) fn ask(state: &mut PlanState<'_>, context: PlanContext) -> Option<Ans
 
 /// Returns the nodes whose question to AWS has this stage or answer.
 fn with(state: &PlanState<'_>, existence: Existence) -> Vec<usize> {
-    state.rows().filter(|(_, row)| row.existence == Some(existence)).map(|(node, _)| node).collect()
+    state.rows().filter(|(_, row)| row.stay.existence == Some(existence)).map(|(node, _)| node).collect()
 }

@@ -24,7 +24,7 @@ pub(super) fn forecast(state: &mut PlanState<'_>) {
         }
     }
     let uncertain = state.rows().filter(|(_, row)| row.would_be_deleted()).flat_map(|(node, row)| {
-        let (id, found) = (state.id(node), row.blockers.listed.iter().filter(|found| found.action == Action::Warn));
+        let (id, found) = (state.id(node), row.check.blockers.listed.iter().filter(|found| found.action == Action::Warn));
         found.map(move |found| text::display(&format!("the delete of {id} can fail: {}", found.sentence())))
     });
     let uncertain: Vec<String> = uncertain.collect();
@@ -39,7 +39,8 @@ pub(super) fn settle_elsewhere(state: &mut PlanState<'_>) {
     }
     let mut has_settled = false;
     for (node, Node { row, .. }) in state.graph.nodes().iter().enumerate() {
-        let gets_call = |row: &ResourceRecord| row.would_be_deleted() && row.shared.is_none() && !row.goes_with_target;
+        let gets_call =
+            |row: &ResourceRecord| row.would_be_deleted() && row.stay.shared.is_none() && !row.delete.goes_with_target;
         if row.is_nested_stack() || !state.row(node).is_some_and(gets_call) {
             continue;
         }
@@ -76,7 +77,7 @@ fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_catalog:
         let status = match reason {
             Code::MaskedAddress if row.foreseen.has_mask => Status::Skipped,
             _ if ebb_catalog::has_preflight(&row.resource_type) => continue,
-            Code::NotChecked if row.is_owner_unknown => continue,
+            Code::NotChecked if row.check.is_owner_unknown => continue,
             Code::Changed => Status::Skipped,
             Code::CreatedAgain | Code::NotChecked | Code::Renamed | Code::Unproven => Status::Failed,
             _ => continue,
@@ -90,7 +91,7 @@ fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_catalog:
 /// The resources that the run does not delete, as they are at its end, by `stack/LogicalId`. It has no plan to stop it, and a guard
 /// counts only with `skipGuarded`.
 pub(super) fn left_at_the_end(state: &PlanState<'_>) -> BTreeMap<String, ResourceRecord> {
-    if state.rows().all(|(_, row)| row.would_be_deleted() && row.shared.is_none()) {
+    if state.rows().all(|(_, row)| row.would_be_deleted() && row.stay.shared.is_none()) {
         return BTreeMap::new();
     }
     let unbound = |row: &ResourceRecord| {

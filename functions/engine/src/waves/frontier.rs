@@ -38,7 +38,7 @@ const WAIT_EVENTS: u64 = 2;
 pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
     let dry_run = state.record.run.dry_run;
-    let has_begun = state.has_deleted || state.rows().any(|(_, row)| row.started_at > 0 || row.status == Status::Deleted);
+    let has_begun = state.has_deleted || state.rows().any(|(_, row)| row.delete.started_at > 0 || row.status == Status::Deleted);
     // After the first delete, each task makes its own check.
     let mut tasks = if has_begun { Vec::new() } else { without_preflight(state) };
     let is_preflight = !tasks.is_empty();
@@ -99,7 +99,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
 /// One wait, and then the checks of [`stale_uses`]. The record still has the answer of the plan before.
 fn confirm_uses(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answer> {
     let nodes = stale_uses::to_confirm(state);
-    let due_at = nodes.iter().filter_map(|&node| Some(state.row(node)?.next_poll_at)).max()?;
+    let due_at = nodes.iter().filter_map(|&node| Some(state.row(node)?.delete.next_poll_at)).max()?;
     if state.record.at < due_at && state.record.answer.next != PlanNext::Wait {
         return Some(wait_until(state.record, due_at));
     }
@@ -111,15 +111,16 @@ fn confirm_uses(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answe
 pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     last_call::give_up(state);
     let at = state.record.at;
-    let is_off = |row: &ResourceRecord| row.callback_context.has_to_undo() && row.callback_context.requested_at.is_none();
+    let is_off =
+        |row: &ResourceRecord| row.delete.callback_context.has_to_undo() && row.delete.callback_context.requested_at.is_none();
     let off: Vec<usize> = state.with_status(Status::InProgress).filter(|(_, row)| is_off(row)).map(|(n, _)| n).collect();
     for &node in &off {
-        if let Some(row) = state.row_mut(node).filter(|row| row.callback_context.failure.is_none()) {
-            row.callback_context.fail(DeleteError::fatal(Code::Blocked, "the run ended before AWS accepted the delete"));
-            row.next_poll_at = at;
+        if let Some(row) = state.row_mut(node).filter(|row| row.delete.callback_context.failure.is_none()) {
+            row.delete.callback_context.fail(DeleteError::fatal(Code::Blocked, "the run ended before AWS accepted the delete"));
+            row.delete.next_poll_at = at;
         }
     }
-    let next_poll = off.iter().filter_map(|&node| Some(state.row(node)?.next_poll_at)).min();
+    let next_poll = off.iter().filter_map(|&node| Some(state.row(node)?.delete.next_poll_at)).min();
     match next_poll {
         None => Answer { next: PlanNext::Finish, seconds: 0 },
         Some(until) if until > at + TOGETHER => wait_until(state.record, until),
@@ -149,16 +150,16 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     state.record.wave += 1;
     let (at, wave) = (state.record.at, state.record.wave);
     for node in tasks {
-        if !is_preflight && state.row(node).is_some_and(|row| row.started_at == 0) {
+        if !is_preflight && state.row(node).is_some_and(|row| row.delete.started_at == 0) {
             let by = state.last_before(node);
             state.waited_for(node, by);
         }
         if let Some(resource) = state.row_mut(node) {
-            resource.preflight = is_preflight;
-            resource.max_wait_ms = waits.get(&node).copied().unwrap_or(0);
-            if resource.started_at == 0 {
-                resource.started_at = at;
-                resource.wave = wave;
+            resource.check.is_in_flight = is_preflight;
+            resource.delete.max_wait_ms = waits.get(&node).copied().unwrap_or(0);
+            if resource.delete.started_at == 0 {
+                resource.delete.started_at = at;
+                resource.delete.wave = wave;
             }
         }
         state.set(node, Status::InFlight);
@@ -196,11 +197,11 @@ pub(super) fn events_of(record: &RunRecord) -> u64 {
 /// Resources that may be protected or hold data and need a preflight check now. All checks come before the first delete.
 fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
     let record = &*state.record;
-    let is_due = |row: &ResourceRecord| match row.preflight_result {
+    let is_due = |row: &ResourceRecord| match row.check.result {
         None => true,
-        Some(Preflight::Unknown { .. }) => row.next_poll_at <= record.at + TOGETHER,
+        Some(Preflight::Unknown { .. }) => row.delete.next_poll_at <= record.at + TOGETHER,
         // Some results come from the state, not from AWS, and do not need a new check.
-        Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
+        Some(_) => row.check.checked_at > 0 && row.check.checked_at < record.checks_from,
     };
     let asker = cloudformation::about_stack(record, state.graph, &state.links, |n| state.row(n)).map(|(node, _)| node);
     let is_needed = |n: usize, row| {
@@ -248,14 +249,16 @@ pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
 
 /// Whether a recent preflight check found nothing that refuses the delete.
 pub(super) fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
-    row.preflight_result == Some(Preflight::Clear) && row.checked_at >= record.checks_from && record.at <= row.checked_at + FRESH
+    row.check.result == Some(Preflight::Clear)
+        && row.check.checked_at >= record.checks_from
+        && record.at <= row.check.checked_at + FRESH
 }
 
 /// Whether a delete has to check the guards before it begins: they may have changed since the last check.
 pub(super) fn needs_check(record: &RunRecord, row: &ResourceRecord) -> bool {
     // The delete itself asks for blockers.
     let has_guard = ebb_catalog::has_preflight(&row.resource_type);
-    has_guard && !is_checked(record, row) && row.callback_context.is_empty() && has_preflight(record, row)
+    has_guard && !is_checked(record, row) && row.delete.callback_context.is_empty() && has_preflight(record, row)
 }
 
 /// Resources whose preflight check has no result yet.
@@ -285,9 +288,10 @@ pub(super) fn guard(state: &mut PlanState<'_>, has_begun: bool) {
 /// The resources whose delete can begin: everything that needs them is settled, and so is what they await.
 pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) -> Vec<usize> {
     let graph = state.graph;
-    let is_due = |row: &ResourceRecord| !row.is_unchecked() || row.next_poll_at <= state.record.at + TOGETHER;
+    let is_due = |row: &ResourceRecord| !row.is_unchecked() || row.delete.next_poll_at <= state.record.at + TOGETHER;
     let waiting = state.with_status(Status::Waiting).filter(|&(n, row)| !graph.nodes()[n].row.is_nested_stack() && is_due(row));
-    let waiting = waiting.filter(|(_, row)| !row.goes_with_target).map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n));
+    let waiting =
+        waiting.filter(|(_, row)| !row.delete.goes_with_target).map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n));
     // A resource that is blocked does not have the status `Waiting` any more.
     let is_settled = |&other: &usize| state.status(other).is_none_or(|status| status.is_settled());
     let in_use = helpers::used_by_waiting_parts(state);
@@ -297,14 +301,14 @@ pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) ->
 
 /// Returns the deletes in progress whose next poll is due, or less than `TOGETHER` away.
 fn due(state: &PlanState<'_>) -> Vec<usize> {
-    let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
+    let is_due = |r: &ResourceRecord| r.delete.next_poll_at <= state.record.at + TOGETHER;
     state.rows().filter(|(_, r)| r.is_polled() && is_due(r)).map(|(n, _)| n).collect()
 }
 
 /// What to do without a task: wait for the next poll or for `next_start`, when a rate limit lets a delete begin, or finish.
 fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
     let in_progress = state.rows().map(|(_, row)| row).filter(|row| row.is_polled());
-    let next_poll = in_progress.chain(unchecked(state)).map(|row| row.next_poll_at).min();
+    let next_poll = in_progress.chain(unchecked(state)).map(|row| row.delete.next_poll_at).min();
     match next_poll.into_iter().chain(next_start).min() {
         Some(until) => wait_until(state.record, until),
         None => Answer { next: PlanNext::Finish, seconds: 0 },

@@ -13,7 +13,7 @@ pub(super) fn give_up(state: &mut PlanState<'_>, blocking_states: &[BlockingStat
     let waiting = state.with_status(Status::Waiting).map(|(node, _)| node);
     let given_up: Vec<usize> = waiting.filter(|&node| is_shared(state, node)).filter(is_free).collect();
     for &node in &given_up {
-        if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
+        if let Some(shared) = state.row_mut(node).and_then(|resource| resource.stay.shared.as_mut()) {
             shared.stage = SharedStage::GivenUp;
         }
     }

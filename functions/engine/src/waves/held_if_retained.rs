@@ -28,7 +28,7 @@ pub(super) fn note(state: &mut PlanState<'_>) {
             let held = &held_by(state, node) | &needed_by_guarded(state, node);
             let ids = held.iter().map(|&held| state.id(held).to_owned()).collect();
             if let Some(row) = state.row_mut(node) {
-                row.held_if_retained = ids;
+                row.stay.held_if_retained = ids;
             }
             next.extend(held);
         }

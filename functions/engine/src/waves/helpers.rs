@@ -72,7 +72,7 @@ fn is_helper(graph: &Graph, node: usize) -> bool {
 
 /// Says whether the run is still to delete the resource: it is not settled, and no other stack records it.
 fn goes(row: &ResourceRecord) -> bool {
-    !row.status.is_settled() && row.shared.is_none()
+    !row.status.is_settled() && row.stay.shared.is_none()
 }
 
 /// Whether a resource for which Ebb makes no call, for the reason `code`, waits for a target that the run is to delete.
@@ -84,7 +84,7 @@ pub(super) fn waits_from_the_start(graph: &Graph, links: &Links<'_>, node: usize
 
 /// Lets a helper wait for its target, if `result` says that its handler has failed or takes too long. Returns whether it does.
 pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResult) -> bool {
-    let is_late = state.row(helper).is_some_and(|row| state.record.at.saturating_sub(row.started_at) >= PATIENCE);
+    let is_late = state.row(helper).is_some_and(|row| state.record.at.saturating_sub(row.delete.started_at) >= PATIENCE);
     // The tags of its target have stopped it. That stays, too, so a later run needs the handler.
     let is_stopped = matches!(result.reason.as_ref().and_then(Reason::code), Some(Code::Guarded | Code::NotChecked));
     let has_failed = match result.outcome {
@@ -101,7 +101,7 @@ pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResul
     }
     state.set(helper, Status::Waiting);
     if let Some(row) = state.row_mut(helper) {
-        row.goes_with_target = true;
+        row.delete.goes_with_target = true;
         if result.outcome == TaskOutcome::InProgress {
             (row.reason, row.message) = (Some(Code::HandlerDidNotComplete.into()), Some("no answer for 5 minutes".into()));
         }
@@ -136,8 +136,8 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
     if whole.is_some_and(goes) {
         state.set(part, Status::Waiting);
         if let Some(row) = state.row_mut(part) {
-            (row.goes_with_target, row.remedy) = (true, remedy);
-            (row.last_error, row.callback_context.error) = (None, None);
+            (row.delete.goes_with_target, row.delete.remedy) = (true, remedy);
+            (row.delete.last_error, row.delete.callback_context.error) = (None, None);
         }
         return true;
     }
@@ -145,7 +145,7 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
         return false;
     }
     // If the whole stays in the state, a later teardown deletes both.
-    let whole_outlives_stack = whole.is_none_or(|whole| whole.is_retained() || whole.shared.is_some());
+    let whole_outlives_stack = whole.is_none_or(|whole| whole.is_retained() || whole.stay.shared.is_some());
     if !whole_outlives_stack || !ebb_catalog::parts::is_deployment(&state.graph.nodes()[part].row.resource_type) {
         return false;
     }
@@ -160,7 +160,7 @@ pub(super) fn defer_part(state: &mut PlanState<'_>, part: usize, result: &TaskRe
     }
     let left_to = api.map(|api| state.id(api).to_owned());
     if let Some(row) = state.row_mut(part) {
-        row.left_to = left_to;
+        row.stay.left_to = left_to;
     }
     true
 }
@@ -170,7 +170,7 @@ pub(super) fn end_parts_left_to_wholes(record: &mut RunRecord) {
     let is_deleted = |id: &String| record.resources.get(id).is_some_and(|whole| whole.status == Status::Deleted);
     let mut ended = Vec::new();
     for (part, row) in &record.resources {
-        ended.extend(row.left_to.clone().filter(is_deleted).map(|whole| (part.clone(), whole)));
+        ended.extend(row.stay.left_to.clone().filter(is_deleted).map(|whole| (part.clone(), whole)));
     }
     for (part, whole) in ended {
         record.reopen(&part);
@@ -187,9 +187,9 @@ pub(super) fn end_parts_left_to_wholes(record: &mut RunRecord) {
 pub(super) fn used_by_waiting_parts(state: &PlanState<'_>) -> BTreeSet<usize> {
     let graph = state.graph;
     let (mut parts, mut targets) = (Vec::new(), Vec::new());
-    for (node, row) in state.with_status(Status::Waiting).filter(|(_, row)| row.goes_with_target) {
+    for (node, row) in state.with_status(Status::Waiting).filter(|(_, row)| row.delete.goes_with_target) {
         targets.extend(target(graph, &state.links, node));
-        if is_conflict(row.remedy) && !is_helper(graph, node) {
+        if is_conflict(row.delete.remedy) && !is_helper(graph, node) {
             parts.push(node);
         }
     }
@@ -202,11 +202,11 @@ pub(super) fn used_by_waiting_parts(state: &PlanState<'_>) -> BTreeSet<usize> {
 /// Settles the resources whose targets are settled. Returns whether there was one.
 pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let waiting: Vec<usize> =
-        state.with_status(Status::Waiting).filter(|(_, row)| row.goes_with_target).map(|(n, _)| n).collect();
+        state.with_status(Status::Waiting).filter(|(_, row)| row.delete.goes_with_target).map(|(n, _)| n).collect();
     let mut has_settled = false;
     for helper in waiting {
         let (target, is_helper) = (target(state.graph, &state.links, helper), is_helper(state.graph, helper));
-        let is_in_use = !is_helper && state.row(helper).is_some_and(|row| is_conflict(row.remedy));
+        let is_in_use = !is_helper && state.row(helper).is_some_and(|row| is_conflict(row.delete.remedy));
         match target.and_then(|target| Some((target, state.status(target)?))) {
             Some((_, status)) if !status.is_settled() => continue,
             Some((target, Status::Deleted)) => {
@@ -221,7 +221,7 @@ pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
                 state.set(helper, Status::Deleted);
                 if let Some(row) = state.row_mut(helper) {
                     (row.reason, row.message) = (None, Some(note));
-                    row.remedy = None;
+                    row.delete.remedy = None;
                 }
             }
             _ if is_helper => state.set(helper, Status::Skipped),

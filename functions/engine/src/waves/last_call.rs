@@ -15,13 +15,13 @@ use crate::{ResourceRecord, Status};
 /// Settles a delete whose row has its failure, or lets it wait for its last call. AWS refused it at `refused_at` or later.
 pub(super) fn fail(state: &mut PlanState<'_>, node: usize, refused_at: Millis) {
     let Some(row) = state.row_mut(node) else { return };
-    let context = &row.callback_context;
+    let context = &row.delete.callback_context;
     // Ebb does not switch a protection off twice, or start a cluster twice.
     let has_undone = context.protection.is_some() || context.started_cluster.is_some();
-    if row.remedy != Some(Remedy::EndUse) || row.last_call.is_some() || has_undone {
+    if row.delete.remedy != Some(Remedy::EndUse) || row.delete.last_call.is_some() || has_undone {
         return state.set(node, Status::Failed);
     }
-    row.last_call = Some(LastCall::Waits { since: refused_at });
+    row.delete.last_call = Some(LastCall::Waits { since: refused_at });
     if row.status == Status::InFlight {
         state.set(node, Status::InProgress);
     }
@@ -30,15 +30,15 @@ pub(super) fn fail(state: &mut PlanState<'_>, node: usize, refused_at: Millis) {
 /// For a run that has nothing else to do: makes the last calls due that may help. If none may, the waiting deletes have failed.
 /// Returns whether any was waiting.
 pub(super) fn decide(state: &mut PlanState<'_>) -> bool {
-    let deleted = state.with_status(Status::Deleted).map(|(_, row)| row.ended_at);
+    let deleted = state.with_status(Status::Deleted).map(|(_, row)| row.delete.ended_at);
     let (at, last_deleted_at) = (state.record.at, deleted.fold(state.last_deleted_at, Millis::max));
     let may_help =
         |(node, row): (usize, &ResourceRecord)| row.waits_since().filter(|since| *since < last_deleted_at).map(|_| node);
     let due: Vec<usize> = state.rows().filter_map(may_help).collect();
     for &node in &due {
         if let Some(row) = state.row_mut(node) {
-            (row.last_call, row.next_poll_at) = (Some(LastCall::Made { at }), at);
-            row.callback_context.begins_again = true;
+            (row.delete.last_call, row.delete.next_poll_at) = (Some(LastCall::Made { at }), at);
+            row.delete.callback_context.begins_again = true;
         }
     }
     !due.is_empty() || give_up(state)
@@ -50,7 +50,7 @@ pub(super) fn give_up(state: &mut PlanState<'_>) -> bool {
     for &node in &waiting {
         state.set(node, Status::Failed);
         if let Some(row) = state.row_mut(node) {
-            row.last_call = None;
+            row.delete.last_call = None;
         }
     }
     !waiting.is_empty()
@@ -59,7 +59,7 @@ pub(super) fn give_up(state: &mut PlanState<'_>) -> bool {
 impl ResourceRecord {
     /// Returns since when the delete waits for its last call, or `None` if it does not wait.
     fn waits_since(&self) -> Option<Millis> {
-        match self.last_call {
+        match self.delete.last_call {
             Some(LastCall::Waits { since }) if self.status == Status::InProgress => Some(since),
             _ => None,
         }
@@ -72,8 +72,8 @@ impl ResourceRecord {
 
     /// When its timeout has begun again: at its last call, unless AWS still says that it is in use.
     pub(super) fn begun_again_at(&self) -> Option<Millis> {
-        match self.last_call {
-            Some(LastCall::Made { at }) if self.remedy != Some(Remedy::EndUse) => Some(at),
+        match self.delete.last_call {
+            Some(LastCall::Made { at }) if self.delete.remedy != Some(Remedy::EndUse) => Some(at),
             _ => None,
         }
     }

@@ -30,7 +30,7 @@ pub(super) fn parent_stays(graph: &Graph, rows: &[Option<&ResourceRecord>], node
 /// Whether the run deletes the resource, as far as is known.
 pub(super) fn ends(row: &ResourceRecord) -> bool {
     let is_left = matches!(row.status, Status::Retained | Status::Blocked | Status::Skipped | Status::Failed);
-    !is_left && row.shared.is_none()
+    !is_left && row.stay.shared.is_none()
 }
 
 #[cfg(test)]

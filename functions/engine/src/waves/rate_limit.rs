@@ -13,10 +13,11 @@ pub(super) fn hold_back(state: &PlanState<'_>, free: &mut Vec<usize>) -> Option<
     let limit_of = |n: usize| state.critical_path.entries[n].rate_limit.map(|limit| (limit, Millis::from(limit.seconds) * 1000));
     // For each quota: when the deletes that still count began, the oldest first.
     let mut began: HashMap<&str, Vec<Millis>> = HashMap::new();
-    for (n, row) in state.rows().filter(|(_, row)| row.started_at > 0) {
+    for (n, row) in state.rows().filter(|(_, row)| row.delete.started_at > 0) {
         let Some((limit, period)) = limit_of(n) else { continue };
         // A throttled delete counts from its next try.
-        let slot = if row.accepted_at > 0 { row.accepted_at } else { row.started_at.max(row.next_poll_at) };
+        let slot =
+            if row.delete.accepted_at > 0 { row.delete.accepted_at } else { row.delete.started_at.max(row.delete.next_poll_at) };
         began.entry(limit.key).or_default().extend((slot + period > at).then_some(slot));
     }
     began.values_mut().for_each(|began| began.sort_unstable());

@@ -46,7 +46,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
     let at = state.record.at;
     if let Some(row) = state.row_mut(node).filter(|row| row.status.is_settled() && ended_at > 0) {
-        row.ended_at = ended_at.max(row.started_at).min(at);
+        row.delete.ended_at = ended_at.max(row.delete.started_at).min(at);
     }
 }
 
@@ -54,18 +54,18 @@ fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
 fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Option<usize> {
     let crashed = result.reason.as_ref().is_some_and(|reason| *reason == Code::WorkerCrashed);
     let resource = state.row_mut(node)?;
-    resource.ms += result.ms;
-    resource.max_wait_ms = 0;
+    resource.delete.ms += result.ms;
+    resource.delete.max_wait_ms = 0;
     if result.blockers.is_some() || matches!(result.outcome, TaskOutcome::Checked(_)) {
-        resource.blockers = result.blockers.clone().unwrap_or_default();
+        resource.check.blockers = result.blockers.clone().unwrap_or_default();
     }
-    let was_preflight = std::mem::take(&mut resource.preflight);
+    let was_preflight = std::mem::take(&mut resource.check.is_in_flight);
     if was_preflight || matches!(result.outcome, TaskOutcome::Checked(_)) {
         // The delete has not begun: its time and its wave count from the first call.
-        (resource.started_at, resource.wave) = (0, 0);
+        (resource.delete.started_at, resource.delete.wave) = (0, 0);
     }
-    resource.crashes += u32::from(crashed);
-    let is_last = crashed && resource.crashes > MAX_CRASHES;
+    resource.delete.crashes += u32::from(crashed);
+    let is_last = crashed && resource.delete.crashes > MAX_CRASHES;
     if (crashed || result.retry > 0) && !was_preflight {
         drain(state.record);
     }
@@ -84,11 +84,11 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     let resource = state.row_mut(node)?;
     resource.reason.clone_from(&result.reason);
     resource.message = result.message.as_deref().map(text::display);
-    resource.final_snapshot.clone_from(&result.final_snapshot);
-    resource.remedy = result.remedy;
-    resource.last_error = last_error(result, resource.last_error.take());
+    resource.delete.final_snapshot.clone_from(&result.final_snapshot);
+    resource.delete.remedy = result.remedy;
+    resource.delete.last_error = last_error(result, resource.delete.last_error.take());
     if let Some(context) = &result.callback_context {
-        resource.callback_context.clone_from(context);
+        resource.delete.callback_context.clone_from(context);
     }
     if helpers::defer(state, node, result)
         || helpers::defer_part(state, node, result)
@@ -98,10 +98,10 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     }
     match result.outcome {
         TaskOutcome::Deleted => {
-            state.row_mut(node)?.already = result.already;
-            let unlisted = state.row(node)?.blockers.warning_of_unlisted(state.id(node));
+            state.row_mut(node)?.delete.already = result.already;
+            let unlisted = state.row(node)?.check.blockers.warning_of_unlisted(state.id(node));
             state.record.warn_all(Caution::NotDeleted, unlisted);
-            if state.row(node)?.own_entries_only
+            if state.row(node)?.delete.own_entries_only
                 && let Some(note) = result.message.as_deref().filter(|note| *note != Progress::OWN_ENTRIES_REMOVED)
             {
                 let warning = format!("{}: {note}", state.id(node));
@@ -149,16 +149,16 @@ fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     let (at, id, timeout) = (state.record.at, state.id(node), state.timeout(node));
     let Some(resource) = state.row_mut(node) else { return };
     let is_unavailable = result.reason.as_ref().is_some_and(|reason| *reason == Code::Unavailable);
-    resource.unknown_since = match resource.unknown_since {
+    resource.check.unknown_since = match resource.check.unknown_since {
         0 if is_unavailable => at,
         since if is_unavailable => since,
         _ => 0,
     };
     let has_begun = result.reason.as_ref().is_none_or(|reason| !is_throttled(reason));
-    if resource.accepted_at == 0 && has_begun {
-        resource.accepted_at = resource.started_at.max(resource.next_poll_at);
+    if resource.delete.accepted_at == 0 && has_begun {
+        resource.delete.accepted_at = resource.delete.started_at.max(resource.delete.next_poll_at);
     }
-    let delay = poll_delay(at.saturating_sub(resource.started_at));
+    let delay = poll_delay(at.saturating_sub(resource.delete.started_at));
     let delay = match result.callback_delay_ms {
         // There is more work at once, such as the next page of a bucket.
         Some(0) => 0,
@@ -166,11 +166,11 @@ fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
         Some(ms) if result.reason.is_some() => ms.max(delay),
         _ => delay,
     };
-    let times_out = resource.accepted_at + timeout;
-    resource.next_poll_at = at + delay;
+    let times_out = resource.delete.accepted_at + timeout;
+    resource.delete.next_poll_at = at + delay;
     // The last poll comes at the timeout, not minutes later.
-    if resource.accepted_at > 0 && at < times_out {
-        resource.next_poll_at = resource.next_poll_at.min(times_out);
+    if resource.delete.accepted_at > 0 && at < times_out {
+        resource.delete.next_poll_at = resource.delete.next_poll_at.min(times_out);
     }
 }
 
@@ -203,8 +203,8 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
         TaskOutcome::Checked(preflight) => preflight.clone(),
         // Lambda did not start the worker, so nothing was checked. The shorter time limit is for checks that were made.
         TaskOutcome::InProgress => {
-            (resource.unknown_since, resource.next_poll_at) = (at, at + CHECK_AGAIN);
-            resource.waits_until = begun_at + NOT_STARTED;
+            (resource.check.unknown_since, resource.delete.next_poll_at) = (at, at + CHECK_AGAIN);
+            resource.delete.waits_until = begun_at + NOT_STARTED;
             let reason = result.reason.clone().unwrap_or(Code::WorkerNotStarted.into());
             let message = result.message.as_deref().unwrap_or_default();
             no_result(&reason, message, at.saturating_sub(begun_at) < NOT_STARTED)
@@ -214,13 +214,13 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     };
     if !matches!(preflight, Preflight::Unknown { .. }) {
         // Errors of the delete have their own time limit.
-        (resource.unknown_since, resource.waits_until) = (0, 0);
+        (resource.check.unknown_since, resource.delete.waits_until) = (0, 0);
         // The delete reads a list from its beginning, not from the bookmark of the check.
-        resource.callback_context.provider = None;
+        resource.delete.callback_context.provider = None;
     }
     stale_uses::note(resource, &preflight, at);
-    (resource.crashes, resource.checked_at) = (0, at);
-    resource.preflight_result = Some(preflight);
+    (resource.delete.crashes, resource.check.checked_at) = (0, at);
+    resource.check.result = Some(preflight);
 }
 
 /// Returns the result of a check without an answer: `Unknown` while there is time for another try, and then a refusal.

@@ -18,8 +18,8 @@ const WAIT: Millis = 10_000;
 pub(super) fn note(row: &mut ResourceRecord, result: &Preflight, at: Millis) {
     if !matches!(result, Preflight::Unknown { .. }) {
         // Every later check comes after a wait, also one that follows a throttle.
-        let is_first = row.preflight_result.is_none();
-        row.next_poll_at = if is_first && is_use(row, result) { at + WAIT } else { 0 };
+        let is_first = row.check.result.is_none();
+        row.delete.next_poll_at = if is_first && is_use(row, result) { at + WAIT } else { 0 };
     }
 }
 
@@ -30,10 +30,10 @@ pub(super) fn to_confirm(state: &PlanState<'_>) -> Vec<usize> {
     }
     let mut nodes = Vec::new();
     for (node, row) in state.rows().filter(|(_, row)| row.guard().is_some()) {
-        if !row.preflight_result.as_ref().is_some_and(|result| is_use(row, result)) {
+        if !row.check.result.as_ref().is_some_and(|result| is_use(row, result)) {
             return Vec::new();
         }
-        if row.next_poll_at > 0 {
+        if row.delete.next_poll_at > 0 {
             nodes.push(node);
         }
     }

@@ -8,6 +8,7 @@ use ebb_model::cdkd::kms::can_encrypt;
 use super::{bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::critical_path::CriticalPath;
 use crate::needs::{Links, asks_for_copies, staying_records};
+use crate::stored::record::DeleteRecord;
 use crate::{Graph, ResourceRecord, RetainedCheck, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -54,41 +55,44 @@ pub(super) fn in_flight(
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
     let links = Links::from_graph(graph, &record.run.region);
-    let has_checks = rows.iter().flatten().any(|row| row.preflight);
+    let has_checks = rows.iter().flatten().any(|row| row.check.is_in_flight);
     let about_stack = if has_checks { cloudformation::about_stack(record, graph, &links, |n| rows[n]) } else { None };
     let tasks = wave.iter().filter_map(|&n| {
         let row = rows[n]?;
         let entry = record.traces.listed.entries.get(&graph.nodes()[n].id);
         let probe = entry.and_then(|entry| entry.probe());
         let is_of_copies = probe.is_some() && entry.is_some_and(|entry| entry.is_copy());
-        let stack_question =
-            about_stack.as_ref().filter(|(asker, _)| *asker == n && row.preflight).map(|(_, store)| Box::new(store.clone()));
+        let stack_question = about_stack
+            .as_ref()
+            .filter(|(asker, _)| *asker == n && row.check.is_in_flight)
+            .map(|(_, store)| Box::new(store.clone()));
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
-            mode: match row.preflight {
+            mode: match row.check.is_in_flight {
                 _ if row.status.is_settled() => TaskMode::CheckRetained(RetainedCheck { marks: Vec::new(), probe }),
                 true => TaskMode::Check,
                 false if frontier::needs_check(record, row) => TaskMode::CheckAndDelete,
                 false => TaskMode::Delete,
             },
             // Later, the graph lacks what is deleted, and the delete itself finds what others have put into the container.
-            own_contents: if row.preflight { contents::own_contents(graph, n) } else { None },
+            own_contents: if row.check.is_in_flight { contents::own_contents(graph, n) } else { None },
             protection_stays: bound::protection_stays(record, row),
             whole_goes: surroundings::whole_goes(graph, &rows, n),
             own_workloads: surroundings::own_workloads(record, graph, &wave, n),
-            snapshots: if row.preflight { databases::snapshots(graph, &rows, n) } else { 0 },
+            snapshots: if row.check.is_in_flight { databases::snapshots(graph, &rows, n) } else { 0 },
             callback_context: CallbackContext {
                 started_cluster: databases::started_cluster(record, &graph.nodes()[n]),
-                ..row.callback_context.clone()
+                ..row.delete.callback_context.clone()
             },
-            own_since: row.own_since,
+            own_since: row.check.own_since,
             staying_records: staying_records(record, &links, &rows, n),
-            asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
-            asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
+            asks_for_copies: is_of_copies
+                || (row.check.is_in_flight || row.status.is_settled()) && asks_for_copies(record, &links, n),
+            asks_for_key_use: row.check.is_in_flight && can_encrypt(&graph.nodes()[n].row),
             owner: cloudformation::question(record, graph, &links, &rows, n, stack_question.is_some()),
             stack_question,
             may_empty: cloudformation::may_empty(&record.run, graph, &links, |n| rows[n], n),
-            max_wait_ms: row.max_wait_ms,
+            max_wait_ms: row.delete.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })
     });
@@ -97,7 +101,8 @@ pub(super) fn in_flight(
 
 /// Returns a check task with what the record knows of the resource, but nothing that needs the graph.
 fn task(record: &RunRecord, id: &str, row: &ResourceRecord) -> Task {
-    let ResourceRecord { resource_type, started_at, callback_context, own_entries_only, .. } = row.clone();
+    let ResourceRecord { resource_type, delete: DeleteRecord { started_at, callback_context, own_entries_only, .. }, .. } =
+        row.clone();
     let &RunRecord { step, deployed_at, .. } = record;
     Task {
         id: id.to_owned(),

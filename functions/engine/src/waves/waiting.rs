@@ -24,7 +24,8 @@ pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[Blocking
     let at = state.record.at;
     let running: Vec<usize> =
         state.rows().filter(|(_, row)| row.is_polled()).map(|(n, _)| n).chain(ready.iter().copied()).collect();
-    let elapsed = |n| state.row(n).filter(|row| row.started_at > 0).map_or(0, |row| at.saturating_sub(row.started_at));
+    let elapsed =
+        |n| state.row(n).filter(|row| row.delete.started_at > 0).map_or(0, |row| at.saturating_sub(row.delete.started_at));
     // After an error, only another call helps.
     let has_error = |&n: &usize| state.row(n).is_none_or(|row| row.reason.is_some());
     let type_of = |n: usize| state.graph.nodes()[n].row.resource_type.as_str();

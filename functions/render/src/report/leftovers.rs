@@ -48,7 +48,7 @@ pub(super) fn still_in_aws(record: &RunRecord, run_result: RunResult) -> Vec<Lef
         let message = || row.message.as_deref().map(text::display).unwrap_or_default();
         match (row.status, row.resource_type.as_str()) {
             (Status::Retained, _) if !row.is_retained() => {}
-            (Status::Retained, _) if row.shared.is_some() => add("shared", message(), None),
+            (Status::Retained, _) if row.stay.shared.is_some() => add("shared", message(), None),
             (Status::Retained, _) if row.has_reason(Code::HoldsRetained) => {
                 add("retained", format!("it {}; {state}", message()), None);
             }

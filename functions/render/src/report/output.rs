@@ -304,7 +304,7 @@ mod tests {
         record.run.dry_run = true;
         for n in 0..1000 {
             let mut row = resource("AWS::DynamoDB::Table", Status::Waiting);
-            row.preflight_result = Some(Preflight::Refuses { reason: Code::Protected, message: "x".repeat(900) });
+            row.check.result = Some(Preflight::Refuses { reason: Code::Protected, message: "x".repeat(900) });
             record.resources.insert(format!("S/Table{n:04}"), row);
         }
         record.resources.insert("S/Kept".into(), resource("AWS::SQS::Queue", Status::Retained));

@@ -22,7 +22,7 @@ pub(crate) fn advice(row: &ResourceRecord, run: &Run) -> Option<&'static str> {
 /// Returns the advice for the resource's reason. For one that is guarded or still waits, that is the reason of its preflight
 /// check.
 fn advice_of_reason(row: &ResourceRecord) -> Option<Advice> {
-    let found = match row.preflight_result.as_ref() {
+    let found = match row.check.result.as_ref() {
         Some(Preflight::Refuses { reason, .. }) => Some(Reason::Ebb(*reason)),
         Some(Preflight::Unknown { reason, .. }) => Some(reason.clone()),
         _ => None,
@@ -49,7 +49,7 @@ pub fn name_in<'a>(stack: &str, id: &'a str) -> &'a str {
 
 /// Code and message of a preflight check that was not clear.
 fn found(row: &ResourceRecord) -> Option<(&str, &str)> {
-    match row.preflight_result.as_ref()? {
+    match row.check.result.as_ref()? {
         Preflight::Clear => None,
         Preflight::Refuses { reason, message } => Some((reason.name(), message)),
         Preflight::Unknown { reason, message } => Some((reason.name(), message)),

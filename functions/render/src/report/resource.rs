@@ -55,7 +55,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let planned = record.run.dry_run && row.status == Status::Waiting;
     let (code, message) = reason(row);
     let message = message.map(text::display).or_else(|| match row.status {
-        _ if planned && row.own_entries_only => {
+        _ if planned && row.delete.own_entries_only => {
             Some("Ebb does not call its handler, and removes only this stack's entries from the bucket's notifications".into())
         }
         _ if planned => None,
@@ -66,14 +66,15 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         _ => None,
     });
     let time = |at: Millis| Some(at).filter(|at| *at > 0);
-    let (started_at, ended_at) = (time(row.started_at), if row.status.is_settled() { time(row.ended_at) } else { None });
+    let (started_at, ended_at) =
+        (time(row.delete.started_at), if row.status.is_settled() { time(row.delete.ended_at) } else { None });
     ResourceReport {
         id: text::display(id),
         construct_path: row.construct_path.as_deref().map(text::display),
         resource_type: text::display(&row.resource_type),
         physical_id: text::display(&row.physical_id),
         outcome: (!planned).then_some(row.status.outcome()),
-        already: row.already,
+        already: row.delete.already,
         code: code.map(text::display),
         reason: message,
         next_step: if row.status != Status::Deleted { advice(row, &record.run) } else { None },

@@ -1,3 +1,4 @@
+use ebb_engine::stored::record::DeleteRecord;
 use ebb_engine::{ResourceRecord, Status};
 use ebb_testing::records::{SECRET, dry, partial, record, resource};
 use serde_json::{Value, json};
@@ -144,9 +145,12 @@ fn the_time_line_shows_which_resources_decided_the_time() {
     let mut record = record();
     let started_at = record.started_at;
     let row = |from: u64, to: u64, by: Option<&str>| ResourceRecord {
-        started_at: started_at + from * 1000,
-        ended_at: started_at + to * 1000,
         waited_for: by.map(str::to_owned),
+        delete: DeleteRecord {
+            started_at: started_at + from * 1000,
+            ended_at: started_at + to * 1000,
+            ..resource("AWS::SQS::Queue", Status::Deleted).delete
+        },
         ..resource("AWS::SQS::Queue", Status::Deleted)
     };
     record.resources.insert("S/Quick".into(), row(0, 1, None));

@@ -9,7 +9,7 @@ const RUNNING: &str = "this run started the stopped cluster for its delete, and 
 /// Says whether this run has switched the resource's deletion protection off, and has neither deleted it nor switched that on
 /// again.
 pub(crate) fn is_unprotected(row: &ResourceRecord) -> bool {
-    row.status != Status::Deleted && row.callback_context.is_unprotected()
+    row.status != Status::Deleted && row.delete.callback_context.is_unprotected()
 }
 
 /// Returns a warning for each deletion protection that the run has left off, and for each cluster that it has left running.
@@ -21,6 +21,7 @@ pub fn warnings(record: &RunRecord) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use ebb_engine::stored::record::DeleteRecord;
     use ebb_model::CallbackContext;
     use ebb_model::provider::progress::Protection;
     use ebb_testing::records::{record, resource};
@@ -40,7 +41,10 @@ mod tests {
         ] {
             let mut record = record();
             let callback_context = CallbackContext { protection, ..CallbackContext::default() };
-            let row = ResourceRecord { callback_context, ..resource("AWS::DynamoDB::Table", status) };
+            let row = ResourceRecord {
+                delete: DeleteRecord { callback_context, ..resource("AWS::DynamoDB::Table", status).delete },
+                ..resource("AWS::DynamoDB::Table", status)
+            };
             record.resources.insert("S/Table".into(), row);
             let expected = if reported { vec![format!("S/Table: {WHAT}")] } else { Vec::new() };
             assert_eq!(warnings(&record), expected, "{status:?}");

@@ -99,7 +99,7 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
         Status::Failed | Status::Blocked => EventType::ResourceFailed,
         Status::Waiting | Status::InFlight | Status::InProgress => return events,
     };
-    let at = row.ended_at.max(began.unwrap_or(0));
+    let at = row.delete.ended_at.max(began.unwrap_or(0));
     let mut ended = event(at, kind).took(began.map_or(0, |began| at - began));
     let (code, message) = reason(row);
     let (code, reason) = (code.unwrap_or("Failed"), message.unwrap_or_default());
@@ -117,8 +117,8 @@ fn began(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Millis> {
     let child = nesting::nested_name(&record.run.stack, id);
     let below = record.resources.range(child.clone()..).take_while(|(id, _)| id.starts_with(&child));
     let within = below.filter(|(id, _)| nesting::id_within(id, &child).is_some());
-    let first = within.map(|(_, row)| row.started_at).filter(|at| *at > 0).min();
-    first.or(Some(row.started_at)).filter(|at| *at > 0)
+    let first = within.map(|(_, row)| row.delete.started_at).filter(|at| *at > 0).min();
+    first.or(Some(row.delete.started_at)).filter(|at| *at > 0)
 }
 
 #[cfg(test)]
@@ -147,7 +147,7 @@ mod tests {
     fn a_delete_that_has_not_ended_has_a_start_event_only() {
         let mut record = partial();
         let row = record.resources.get_mut("S/Queue").unwrap();
-        (row.status, row.ended_at) = (Status::InFlight, 0);
+        (row.status, row.delete.ended_at) = (Status::InFlight, 0);
         let all = lines(&record);
         let event_types: Vec<&Value> = all.iter().filter(|e| e["logicalId"] == "Queue").map(|e| &e["eventType"]).collect();
         assert_eq!(event_types, ["RESOURCE_STARTED"]);

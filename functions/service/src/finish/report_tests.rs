@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_api::payload::{FinishAnswer, PlanNext};
-use ebb_engine::stored::record::Ended;
+use ebb_engine::stored::record::{DeleteRecord, Ended};
 use ebb_engine::{
     CriticalPath, Graph, Node, ReportFiles, ResourceRecord, RunRecord, Status, Task, TaskOutcome, TaskResult, waves,
 };
@@ -87,7 +87,11 @@ async fn unusual_names_are_escaped_in_the_page_and_unchanged_in_the_json() {
 fn the_report_of_ten_thousand_resources_is_small_enough_for_a_browser() {
     let mut record = record();
     for n in 0..10_000 {
-        let row = ResourceRecord { physical_id: format!("q-{n}"), wave: n / 100, ..resource("AWS::SQS::Queue", Status::Deleted) };
+        let row = ResourceRecord {
+            physical_id: format!("q-{n}"),
+            delete: DeleteRecord { wave: n / 100, ..resource("AWS::SQS::Queue", Status::Deleted).delete },
+            ..resource("AWS::SQS::Queue", Status::Deleted)
+        };
         record.resources.insert(format!("S/Queue{n:05}"), row);
     }
     let report = Report::from_record(&record, None);
@@ -164,7 +168,7 @@ fn a_dry_run_does_not_report_the_guard_of_a_blocked_resource() {
         "Other": row("AWS::SQS::Queue", "Delete", &[], json!({})),
     });
     let (record, dry_run) = planned(&rows, true);
-    assert!(record.resources["S/Q"].preflight_result.is_some(), "the preflight check has found a problem");
+    assert!(record.resources["S/Q"].check.result.is_some(), "the preflight check has found a problem");
     let left = json!(["S/Hook MaskedAddress", "S/Q Blocked"]);
     assert_eq!((&dry_run.output["plan"]["guarded"], named(&dry_run.output["plan"]["left"])), (&json!([]), left));
     let message =

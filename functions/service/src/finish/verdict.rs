@@ -172,7 +172,7 @@ fn log_groups(record: &RunRecord) -> Option<String> {
     let deletes = record.traces.log_deletes.values();
     let (n, what) = match record.run.dry_run {
         true => (deletes.len(), "would be deleted if AWS made any"),
-        false => (deletes.filter(|row| row.status == Status::Deleted && !row.already).count(), "deleted"),
+        false => (deletes.filter(|row| row.status == Status::Deleted && !row.delete.already).count(), "deleted"),
     };
     (n > 0).then(|| format!("{} {what}", count(n, "log group")))
 }

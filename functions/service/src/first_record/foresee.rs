@@ -92,13 +92,14 @@ async fn offer(at: Neighbourhood<'_>, record: &mut RunRecord, gone: &Gone, doubt
         let other = first_record(at, record, with, gone, doubtful).await?;
         for (row, there) in retained(record, &other) {
             let spared = (there.has_reason(Code::Retained) && row.has_reason(Code::Retained)).then_some(Offer::Spared);
-            row.foreseen.offer = if there.would_be_deleted() && there.shared.is_none() { Some(helps.clone()) } else { spared };
+            row.foreseen.offer =
+                if there.would_be_deleted() && there.stay.shared.is_none() { Some(helps.clone()) } else { spared };
         }
     }
     let has_snapshot = record.resources.values().any(|row| row.foreseen.effects.contains(&Effect::FinalSnapshot));
     if has_snapshot && run.may_offer(SKIP_SNAPSHOT) && retains(record, Code::HoldsRetained) {
         let other = first_record(at, record, Options { skip_final_snapshot: true, ..options.clone() }, gone, doubtful).await?;
-        for (row, _) in retained(record, &other).filter(|(_, there)| there.would_be_deleted() && there.shared.is_none()) {
+        for (row, _) in retained(record, &other).filter(|(_, there)| there.would_be_deleted() && there.stay.shared.is_none()) {
             row.foreseen.offer = Some(Offer::Option(SKIP_SNAPSHOT.to_owned()));
         }
     }

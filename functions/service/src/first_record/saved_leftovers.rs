@@ -26,7 +26,7 @@ pub(super) async fn offer(
     for (id, entry) in entries.iter().filter(|(_, entry)| entry.is_data_for_choices()) {
         let Some(row) = record.resources.get(id) else { continue };
         let is_saved = row.has_reason(Code::RetainedByRequest) && !entry.dismissed && !entry.is_named_by(at.run);
-        let is_used = row.needs_outside || !entry.notes.used_by.is_empty() || !entry.notes.data_in.is_empty();
+        let is_used = row.stay.needs_outside || !entry.notes.used_by.is_empty() || !entry.notes.data_in.is_empty();
         if is_saved && !is_used && !ebb_catalog::is_kms_key(&entry.resource_type) && !needed_outside.contains(id) {
             saved.push((id, entry));
         }

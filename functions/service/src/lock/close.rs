@@ -65,7 +65,7 @@ mod tests {
         {
             record.resources.insert(id.into(), resource("AWS::SQS::Queue", status));
         }
-        record.resources.get_mut("S/C").unwrap().callback_context = json!({"token": "t"}).into();
+        record.resources.get_mut("S/C").unwrap().delete.callback_context = json!({"token": "t"}).into();
         let checks = async |record: &RunRecord| {
             fixture.store(record);
             let checks = close(&fixture.run, &fixture.deps).await.unwrap().checks;

@@ -134,7 +134,8 @@ pub(crate) async fn warn_of_confirmed(
     gone: &Gone,
     unwritten: &KeyHolders,
 ) -> Result<()> {
-    let goes = |node: &Node| record.resources.get(&node.id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
+    let goes =
+        |node: &Node| record.resources.get(&node.id).is_some_and(|row| row.would_be_deleted() && row.stay.shared.is_none());
     let is_meant = |node: &&Node| record.overrides_needs_of(node) && goes(node);
     let confirmed: Vec<&Node> = graph.nodes().iter().filter(is_meant).collect();
     for node in confirmed {

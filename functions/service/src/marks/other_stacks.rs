@@ -33,7 +33,7 @@ pub(super) type Written = Vec<(String, String)>;
 /// Counts the resources that stay and may need something outside the run. The count can grow when a neighbour is deployed during
 /// the run, and then the planner has more marks to write.
 pub(crate) fn count(record: &RunRecord) -> usize {
-    record.resources.values().filter(|row| row.needs_outside).count()
+    record.resources.values().filter(|row| row.stay.needs_outside).count()
 }
 
 /// Writes the entries that [`find`] returns. A repeated call changes nothing, so a step can be retried.

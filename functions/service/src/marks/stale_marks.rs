@@ -57,7 +57,7 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
     // The limit does not apply to resources that stay for a choice, because a teardown must retain the same ones as its plan.
     let chosen = graph.nodes().iter().filter(|node| node.may_be_newer_than_choice());
     for node in some_to_ask(due, MOST_RESOURCES, run, |node| &node.id).into_iter().chain(chosen) {
-        record.resources.entry(node.id.clone()).and_modify(|row| row.existence = Some(Existence::NotAsked));
+        record.resources.entry(node.id.clone()).and_modify(|row| row.stay.existence = Some(Existence::NotAsked));
     }
     Ok(())
 }
@@ -86,7 +86,7 @@ fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
 /// stays whatever its marks say.
 fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     let is_retained =
-        |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);
+        |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.stay.needs_outside);
     let asking = tasks.iter_mut().filter(|task| record.step == 1 && task.retained_check().is_some() && is_retained(&task.id));
     let marked = asking.filter_map(|task| {
         let paths = paths(record, graph, graph.nodes().iter().find(|node| node.id == task.id)?).into_iter();

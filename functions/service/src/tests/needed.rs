@@ -370,7 +370,7 @@ async fn a_preview_goes_beside_its_protected_platform_and_another_preview() {
     for (stack, is_shared) in [("PrA", true), ("PrB", false)] {
         let record = tear_down(&fixture, Run { run_id: stack.into(), ..run_of(stack) }).await;
         assert_eq!(record.counts().deleted, record.resources.len(), "{:?}", record.resources);
-        assert_eq!(record.resources[&format!("{stack}/BNotificationsEB8DA980")].own_entries_only, is_shared);
+        assert_eq!(record.resources[&format!("{stack}/BNotificationsEB8DA980")].delete.own_entries_only, is_shared);
         assert!(!record.warnings.iter().any(|warning| warning.contains("of PrB in us-east-1")), "{:?}", record.warnings);
         assert!(!record.resources.values().any(|row| row.has_reason(Code::StillNeeded)));
     }

@@ -67,10 +67,11 @@ impl Planner<'_> {
         let was_paused = was_paused(record, next);
         let is_begun = |(now, next): (&ResourceRecord, &ResourceRecord)| {
             // After a pause, a delete that AWS has not accepted begins again.
-            let begins_again = was_paused && now.status == Status::InProgress && now.callback_context.requested_at.is_none();
+            let begins_again =
+                was_paused && now.status == Status::InProgress && now.delete.callback_context.requested_at.is_none();
             // A delete can also begin in the plan that gets the result of the preflight check.
-            let begins = now.status == Status::Waiting || now.preflight || begins_again;
-            begins && next.status == Status::InFlight && !next.preflight
+            let begins = now.status == Status::Waiting || now.check.is_in_flight || begins_again;
+            begins && next.status == Status::InFlight && !next.check.is_in_flight
         };
         !self.run.dry_run && (is_decision || is_old && (rows.any(is_begun) || waves::begins_log_delete(record, next)))
     }
@@ -97,7 +98,7 @@ impl Planner<'_> {
         match neighbourhood.judge(&neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
             Ok(mut found) => {
                 // A stack that has recorded the same data may have been torn down since, and have retained it.
-                if record.resources.values().any(|row| row.shared.is_some()) {
+                if record.resources.values().any(|row| row.stay.shared.is_some()) {
                     Box::pin(retainers::add(neighbourhood, graph.nodes(), &mut found.verdict)).await?;
                 }
                 found.note(record);

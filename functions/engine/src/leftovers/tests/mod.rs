@@ -67,7 +67,7 @@ fn a_run_lists_each_kind_of_leftover_and_no_property() {
         "orphans": [{"logicalId": "Old", "state": row("AWS::S3::Bucket", "old-photos", "Retain", json!({"A": "hunter2"}))}],
     });
     let mut record = ended(run("1"), &state);
-    record.resources.get_mut("Shop/Db").unwrap().final_snapshot = Some(FinalSnapshot::taken("db-final-1"));
+    record.resources.get_mut("Shop/Db").unwrap().delete.final_snapshot = Some(FinalSnapshot::taken("db-final-1"));
     let left = Update::from_record(&record).left;
     let found: Vec<_> = left.iter().map(|entry| (entry.kind, &*entry.id, &*entry.physical_id, entry.unverified)).collect();
     assert_eq!(
@@ -98,8 +98,9 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
     let mut record = ended(run("1"), &json!({"resources": {"Db": row("AWS::RDS::DBInstance", "db", "Snapshot", json!({}))}}));
     let mut left = |status, requested_at, snapshot: Option<FinalSnapshot>| {
         let db = record.resources.get_mut("Shop/Db").unwrap();
-        (db.status, db.final_snapshot) = (status, snapshot);
-        (db.callback_context.final_snapshot, db.callback_context.requested_at) = (Some("db-final".into()), requested_at);
+        (db.status, db.delete.final_snapshot) = (status, snapshot);
+        (db.delete.callback_context.final_snapshot, db.delete.callback_context.requested_at) =
+            (Some("db-final".into()), requested_at);
         Vec::from_iter(Update::from_record(&record).left.into_iter().map(|entry| (entry.physical_id, entry.unverified)))
     };
     let unverified = [("db-final".to_owned(), true)];
@@ -113,7 +114,7 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
 fn a_snapshot_that_is_taken_before_the_delete_is_listed_although_aws_refuses_the_delete() {
     let mut record = ended(run("1"), &json!({"resources": {"Disk": row("AWS::EC2::Volume", "vol-1", "Snapshot", json!({}))}}));
     let disk = record.resources.get_mut("Shop/Disk").unwrap();
-    (disk.status, disk.callback_context.final_snapshot) = (Status::Failed, Some("snap-1".into()));
+    (disk.status, disk.delete.callback_context.final_snapshot) = (Status::Failed, Some("snap-1".into()));
     let left = Vec::from_iter(Update::from_record(&record).left.into_iter().map(|entry| (entry.kind, entry.physical_id)));
     assert_eq!(left, [(Kind::FinalSnapshot, "snap-1".to_owned())]);
 }

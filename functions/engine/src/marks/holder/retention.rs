@@ -54,7 +54,7 @@ impl RunRecord {
     pub fn has_ended_retention(&self, holder: &Holder) -> bool {
         self.traces.listed.entries.iter().any(|(id, entry)| {
             let listed = Known::from_entry(entry, &self.run.region);
-            let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
+            let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.delete.already);
             let sameness = if is_name_free { holder.known().compare_names(&listed) } else { holder.known().compare(&listed) };
             sameness == Sameness::Same && self.is_leftover_gone(id)
         })

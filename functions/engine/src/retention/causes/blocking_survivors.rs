@@ -27,7 +27,7 @@ pub(crate) fn mark(graph: &Graph, links: &Links<'_>, resources: &mut BTreeMap<St
     let marked: Vec<usize> = retained.into_iter().filter(|&node| holds(node) || is_content(node) || is_held(node)).collect();
     for node in marked {
         if let Some(row) = resources.get_mut(&nodes[node].id) {
-            row.existence = Some(Existence::NotAsked);
+            row.stay.existence = Some(Existence::NotAsked);
         }
     }
 }

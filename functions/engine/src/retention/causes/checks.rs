@@ -50,5 +50,5 @@ fn retain(state: &mut PlanState<'_>, node: usize, code: Code, why: &str) {
 
 /// Says whether the resource still waits for its delete, and no other stack records it.
 fn is_waiting(state: &PlanState<'_>, node: usize) -> bool {
-    state.row(node).is_some_and(|row| row.status == Status::Waiting && row.shared.is_none())
+    state.row(node).is_some_and(|row| row.status == Status::Waiting && row.stay.shared.is_none())
 }

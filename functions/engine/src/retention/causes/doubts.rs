@@ -32,7 +32,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
     for node in graph.nodes() {
         let confirmation = record.confirmation(node);
         let (Some(why), Some(row)) = (doubtful.get(&node.id), record.resources.get_mut(&node.id)) else { continue };
-        if row.shared.is_some() {
+        if row.stay.shared.is_some() {
             continue;
         }
         let is_only_needed = row.is_retained() && (row.has_reason(Code::StillNeeded) || row.has_reason(Code::HoldsRetained));
@@ -43,7 +43,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
             None if row.is_open() => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
             // The need can end before the doubt does, and `deleteData` alone would then delete the leftover.
             None if is_only_needed && !record.run.is_of_leftovers() => {
-                (row.reason, row.is_in_doubt) = (Some(Code::Retained.into()), true);
+                (row.reason, row.stay.is_in_doubt) = (Some(Code::Retained.into()), true);
                 retained.insert(node.id.clone(), format!("{}. Also, {why}", row.message.as_deref().unwrap_or_default()));
             }
             _ => {}
@@ -54,7 +54,7 @@ pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) 
             Vec::from_iter(graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.is_open())));
         whole::retain(record, graph, &retained, "is retained");
         for node in open {
-            record.resources.entry(node.id.clone()).and_modify(|row| row.is_in_doubt = row.is_retained());
+            record.resources.entry(node.id.clone()).and_modify(|row| row.stay.is_in_doubt = row.is_retained());
         }
         return;
     }

@@ -122,7 +122,7 @@ fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
         }
     } else if is_leftover && let Some(row) = state.row_mut(key) {
         // Its list remembers this like any other answer of AWS, so that a sweep does not start a run for it every night.
-        row.preflight_result = Some(Preflight::Refuses { reason: code, message: message.clone() });
+        row.check.result = Some(Preflight::Refuses { reason: code, message: message.clone() });
     }
     state.settle(key, Status::Retained, code, message);
     true

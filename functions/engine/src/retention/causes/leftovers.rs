@@ -71,7 +71,7 @@ pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
                 state.settle(node, Status::Retained, Code::Shared, "it belongs to a resource that CloudFormation has");
             }
             if let Some(row) = state.row_mut(node).filter(|row| parts.contains(id) && row.is_retained()) {
-                row.needs_outside = true;
+                row.stay.needs_outside = true;
                 state.record.traces.listed.adopted.insert(id.to_owned());
             }
         }
@@ -82,7 +82,7 @@ pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 /// set.
 fn retain_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
     let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
-    row.needs_outside = true;
+    row.stay.needs_outside = true;
     if row.is_open() {
         record.settle(id, Status::Retained, Code::StillNeeded, why);
     } else if outweighs {
@@ -112,7 +112,7 @@ pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
         if code == Code::RecordGone
             && let Some(row) = state.row_mut(node)
         {
-            (row.existence, row.already, row.preflight_result) = (Some(Existence::Gone), true, Some(Preflight::Clear));
+            (row.stay.existence, row.delete.already, row.check.result) = (Some(Existence::Gone), true, Some(Preflight::Clear));
         }
     }
 }
@@ -144,14 +144,14 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     }
     let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
         // It stays only with another leftover, which gives it a cause.
-        _ if row.waited_for.is_some() && row.started_at == 0 => &[],
+        _ if row.waited_for.is_some() && row.delete.started_at == 0 => &[],
         // It stays only because another entry for the same resource decides. That does not mean that a stack uses it.
         _ if listed.left_again.contains(state.id(node)) => &[Cause::Spared],
         Some(code) => causes_of(code),
         None => &[],
     };
     // For the period of `olderThan` after a stack has last used it, a leftover still retains all that it needs to work.
-    let is_used = row.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
+    let is_used = row.stay.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
     // Everything in the account uses such a setting, for as long as it is in force.
     let is_used = is_used || ebb_catalog::is_account_setting(&row.resource_type);
     own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
@@ -298,7 +298,7 @@ fn retain(state: &mut PlanState<'_>, node: usize, with: usize) {
 /// retain others. The graph's order makes sure that nothing goes before what needs it.
 fn defer_the_rest(state: &mut PlanState<'_>) {
     let Some(most) = state.record.traces.listed.most else { return };
-    if state.with_status(Status::Waiting).any(|(_, row)| row.preflight_result != Some(Preflight::Clear)) {
+    if state.with_status(Status::Waiting).any(|(_, row)| row.check.result != Some(Preflight::Clear)) {
         return;
     }
     let waiting = state.graph.in_order().iter().copied().filter(|&node| state.status(node) == Some(Status::Waiting));
@@ -331,7 +331,7 @@ pub fn expect_last_answers(record: &mut RunRecord) -> bool {
     for (id, entry) in &record.traces.listed.entries {
         let reason = entry.refused_by_aws(&record.run).and_then(|refused| refused.reason.code());
         if let Some((row, reason)) = record.resources.get_mut(id).zip(reason) {
-            row.preflight_result = Some(Preflight::Refuses { reason, message: String::new() });
+            row.check.result = Some(Preflight::Refuses { reason, message: String::new() });
             has_any = true;
         }
     }

@@ -43,11 +43,11 @@ pub(crate) fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &
     for &node in graph.by_id() {
         let id = &graph.nodes()[node].id;
         let Some((need, row)) = needed.get(id).zip(record.resources.get_mut(id)) else { continue };
-        let is_open = row.is_open() && row.shared.is_none();
+        let is_open = row.is_open() && row.stay.shared.is_none();
         let (cause, ending, why, warning) = match need {
             // No one has to act on this, so only the report says it.
             Need::OwnEntriesOnly(_) => {
-                row.own_entries_only |= is_open;
+                row.delete.own_entries_only |= is_open;
                 continue;
             }
             Need::Hold(why) if is_open => (Cause::Occupied, Ending::OCCUPIED, why, format!("{id} stays: {why}")),
@@ -80,7 +80,7 @@ pub(crate) fn retain_for_others(record: &mut RunRecord, graph: &Graph, needed: &
     }
     for node in retained.into_iter().filter(|&node| !links.all_needed(node).is_empty() || !links.needed_outside(node).is_empty())
     {
-        record.resources.entry(graph.nodes()[node].id.clone()).and_modify(|row| row.needs_outside = true);
+        record.resources.entry(graph.nodes()[node].id.clone()).and_modify(|row| row.stay.needs_outside = true);
     }
     if asks {
         blocking_survivors::mark(graph, &links, &mut record.resources);

@@ -32,9 +32,9 @@ impl<'a> PlanState<'a> {
         graph: &'a Graph,
         critical_path: &'a CriticalPath,
     ) -> Self {
-        let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.started_at > 0);
+        let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.delete.started_at > 0);
         let deleted = resources.values().filter(|row| row.status == Status::Deleted);
-        let last_deleted_at = deleted.map(|row| row.ended_at).max().unwrap_or(0);
+        let last_deleted_at = deleted.map(|row| row.delete.ended_at).max().unwrap_or(0);
         let links = Links::from_graph(graph, &record.run.region);
         PlanState { record, graph, links, critical_path, has_deleted, last_deleted_at, rows: graph.by_node(resources) }
     }
@@ -57,11 +57,13 @@ impl<'a> PlanState<'a> {
     pub(crate) fn timeout(&self, node: usize) -> ebb_model::Millis {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
         let given = &self.record.run.options.resource_timeout;
-        let is_in_use = self.row(node).and_then(|row| row.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
+        let is_in_use =
+            self.row(node).and_then(|row| row.delete.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
         let timeout = |own| if is_in_use { given.while_in_use(resource_type, own) } else { given.for_type(resource_type, own) };
         let own = timeout(self.critical_path.timeout(node));
         // A delete that has waited for blockers gets the time of that wait on top of its own.
-        let has_waited = self.row(node).and_then(|row| row.callback_context.blockers.as_ref()).is_some_and(|done| done.waited);
+        let has_waited =
+            self.row(node).and_then(|row| row.delete.callback_context.blockers.as_ref()).is_some_and(|done| done.waited);
         if has_waited { own + timeout(LONGEST_WAIT) } else { own }
     }
 
@@ -88,8 +90,8 @@ impl<'a> PlanState<'a> {
     /// Returns the last resource whose end the delete of `node` had to wait for.
     pub(crate) fn last_before(&self, node: usize) -> Option<usize> {
         // A nested stack has no delete, but it waited for its resources.
-        let was_worked_on = |row: &ResourceRecord| row.started_at > 0 || row.waited_for.is_some();
-        let ended = |by: usize| Some((self.row(by).filter(|row| was_worked_on(row))?.ended_at, by));
+        let was_worked_on = |row: &ResourceRecord| row.delete.started_at > 0 || row.waited_for.is_some();
+        let ended = |by: usize| Some((self.row(by).filter(|row| was_worked_on(row))?.delete.ended_at, by));
         self.graph.earlier(node).filter_map(ended).max().map(|(_, by)| by)
     }
 

@@ -24,7 +24,7 @@ use crate::{Graph, ResourceRecord, RunRecord, Status};
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
 /// begun does not change.
 pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath, found: &BTreeMap<String, Neighbour>) {
-    if found.is_empty() && record.resources.values().all(|resource| resource.shared.is_none()) {
+    if found.is_empty() && record.resources.values().all(|resource| resource.stay.shared.is_none()) {
         return;
     }
     let mut resources = std::mem::take(&mut record.resources);
@@ -36,12 +36,12 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
     let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
     // A resource that is retained for another cause is not handed over. But the other stack uses it, so what it needs stays, too.
-    let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
+    let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.stay.shared.is_none());
     let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
     for &node in &retained {
         let is_recorded_twice = found.contains_key(state.id(node));
         if let Some(row) = state.row_mut(node) {
-            row.is_recorded_twice |= is_recorded_twice;
+            row.stay.is_recorded_twice |= is_recorded_twice;
         }
     }
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
@@ -61,7 +61,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
 /// Settles the shared resources of a dry run. Like a teardown, it does so after all other causes, which may have retained what
 /// these resources use.
 pub(crate) fn foresee_in(record: &mut RunRecord, graph: &Graph) {
-    if record.resources.values().all(|resource| resource.shared.is_none()) {
+    if record.resources.values().all(|resource| resource.stay.shared.is_none()) {
         return;
     }
     let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
@@ -72,7 +72,7 @@ pub(crate) fn foresee_in(record: &mut RunRecord, graph: &Graph) {
 /// Settles the shared resources as the end of the run would, if the neighbours stay as they are.
 pub(crate) fn foresee(state: &mut PlanState<'_>) {
     for &node in state.graph.by_id() {
-        let Some(shared) = state.row(node).and_then(|row| row.shared.as_ref()) else { continue };
+        let Some(shared) = state.row(node).and_then(|row| row.stay.shared.as_ref()) else { continue };
         let name = shared.with.clone();
         update(state, node, Some(&Neighbour { name: name.clone(), is_certain: true }));
         if state.status(node) == Some(Status::Waiting) {
@@ -83,18 +83,18 @@ pub(crate) fn foresee(state: &mut PlanState<'_>) {
 
 /// Says whether a neighbour records the resource, as far as is known.
 pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
-    state.row(node).is_some_and(|resource| resource.shared.is_some())
+    state.row(node).is_some_and(|resource| resource.stay.shared.is_some())
 }
 
 /// Notes which `neighbour` records the resource, if any, and settles the resource if that is already possible. A resource whose
 /// delete has begun does not change.
 fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>) {
-    let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.preflight;
+    let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.check.is_in_flight;
     let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
-    let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
-    resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage, part_of: None });
+    let stage = resource.stay.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
+    resource.stay.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage, part_of: None });
     // The result of its preflight check is not applied yet. The next check of the neighbours decides.
-    if resource.preflight {
+    if resource.check.is_in_flight {
         return;
     }
     let Some(Neighbour { name, is_certain }) = neighbour else { return };
@@ -132,20 +132,22 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
 /// Leaves the resource in AWS and removes its record from this state.
 fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
     state.settle(node, Status::Retained, Code::Shared, reason);
-    if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
+    if let Some(shared) = state.row_mut(node).and_then(|resource| resource.stay.shared.as_mut()) {
         shared.stage = SharedStage::Left;
     }
 }
 
 /// Leaves the policies and notifications of a shared resource to the other stack, too.
 fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
-    let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
+    let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.stay.shared.as_ref());
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let whole_id = text::display(state.id(whole));
     let reason = format!("a part of {whole_id}, which {with} records, too, so it stays until that is deleted");
     for part in staying(state, whole, HowItStays::HandedOver) {
-        let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
-        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), part_of: Some(whole_id.clone()) });
+        let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.stay.shared.is_none()) else {
+            continue;
+        };
+        row.stay.shared = Some(Shared { with: with.clone(), stage: SharedStage::default(), part_of: Some(whole_id.clone()) });
         // During the preflight check of the whole, nothing is decided yet.
         if state.status(whole) != Some(Status::InFlight) {
             leave(state, part, reason.clone());

@@ -25,7 +25,7 @@ pub use key_use::KeyUse;
 pub use listed::{LeftoversOfRun, Whole};
 pub use log_group::{LogGroup, WhyLogsStay};
 pub use remains::Remains;
-pub use resource::{Existence, LastCall, ResourceRecord, Shared, SharedStage};
+pub use resource::{CheckRecord, DeleteRecord, Existence, LastCall, ResourceRecord, Shared, SharedStage, StayRecord};
 use serde::{Deserialize, Serialize};
 pub use traces::{Behind, OtherCopies, OutsideData, ResourceAddress, Traces};
 
@@ -280,8 +280,9 @@ impl RunRecord {
     /// Logical ids of a stack's keys that this run retains because of what they encrypt, and of its data in doubt. After this run, the state may not show
     /// the reason any more.
     pub fn retained_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
-        let is_for_data =
-            |row: &ResourceRecord| row.status == Status::Retained && (row.has_reason(Code::HoldsRetained) || row.is_in_doubt);
+        let is_for_data = |row: &ResourceRecord| {
+            row.status == Status::Retained && (row.has_reason(Code::HoldsRetained) || row.stay.is_in_doubt)
+        };
         let keys = self.in_stack(stack).filter(move |(_, row)| is_for_data(row)).map(|(id, _)| id);
         keys.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
     }
@@ -289,7 +290,7 @@ impl RunRecord {
     /// Logical ids of a stack's resources that a request retains, and that get the policy `Retain` for it.
     pub fn retained_by_request_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let is_named = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::RetainedByRequest);
-        self.in_stack(stack).filter(move |(_, row)| is_named(row) && !row.is_chosen_earlier).map(|(id, _)| id)
+        self.in_stack(stack).filter(move |(_, row)| is_named(row) && !row.stay.is_chosen_earlier).map(|(id, _)| id)
     }
 
     /// Returns the resources of one stack, without those of its nested stacks, each with its logical ID.

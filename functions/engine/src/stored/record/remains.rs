@@ -58,7 +58,7 @@ impl RunRecord {
             resource_type: &row.resource_type,
             physical_id: &row.physical_id,
             is_listed: row.is_retained()
-                && row.shared.is_none()
+                && row.stay.shared.is_none()
                 // Only this entry stops cdkd and Ebb from deleting an access key with its user.
                 && (row.resource_type == "AWS::IAM::AccessKey" || self.remains.adoptable.contains(&format!("{stack}/{logical_id}"))),
         });

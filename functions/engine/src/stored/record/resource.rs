@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::foreseen::Foreseen;
 use super::status::{IllegalTransition, Status, transition};
 
+/// Holds what a run knows about one resource. The stored form has the fields of its three phases side by side.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
@@ -22,14 +23,39 @@ pub struct ResourceRecord {
     pub construct_path: Option<String>,
     #[serde_with(skip_apply)]
     pub status: Status,
-    pub crashes: u32,
+    /// The last resource (`stack/LogicalId`) that had to be deleted before this one. For a blocked resource: the cause.
+    pub waited_for: Option<String>,
+    /// Why it has its status. For a delete in progress: the last error.
+    pub reason: Option<Reason>,
+    /// For people; sanitized.
+    pub message: Option<String>,
+    /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
+    pub is_remnant: bool,
+    pub foreseen: Foreseen,
+    #[serde(flatten)]
+    #[serde_with(skip_apply)]
+    pub check: CheckRecord,
+    #[serde(flatten)]
+    #[serde_with(skip_apply)]
+    pub delete: DeleteRecord,
+    #[serde(flatten)]
+    #[serde_with(skip_apply)]
+    pub stay: StayRecord,
+}
+
+/// Holds what the preflight check of a resource asks, and what it has found.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct CheckRecord {
     /// Whether it is in flight for its preflight check.
-    pub preflight: bool,
-    pub preflight_result: Option<Preflight>,
+    #[serde(rename = "preflight")]
+    pub is_in_flight: bool,
+    #[serde(rename = "preflightResult")]
+    pub result: Option<Preflight>,
     /// CloudFormation has not answered the last question whether it owns the data.
     pub is_owner_unknown: bool,
-    /// It is retained for a doubt, or with such data. The state gets `Retain` for it, because the run may delete the evidence.
-    pub is_in_doubt: bool,
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
     pub own_since: Millis,
     /// cdkd's events show that it has created this resource, and not all others. Those may come from an import.
@@ -39,60 +65,70 @@ pub struct ResourceRecord {
     pub checked_at: Millis,
     /// Since when the check has had no result, or the worker could not read the state or use its role.
     pub unknown_since: Millis,
+}
+
+/// Holds how far the delete of a resource is, and how it has ended.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct DeleteRecord {
+    pub crashes: u32,
+    /// The wave of its first call.
+    pub wave: u64,
     /// When its first call was planned.
     pub started_at: Millis,
     /// When AWS accepted the first call and did not throttle it. The timeout counts from this time.
     pub accepted_at: Millis,
     /// When its worker saw the end. Without a worker: when the planner settled it.
     pub ended_at: Millis,
-    /// The last resource (`stack/LogicalId`) that had to be deleted before this one. For a blocked resource: the cause.
-    pub waited_for: Option<String>,
     /// How long its worker in the current wave may wait for the delete.
     pub max_wait_ms: Millis,
     pub next_poll_at: Millis,
     /// For a delete in progress, or a check that is repeated: when Ebb stops waiting, as of its last answer. It only tells people.
     pub waits_until: Millis,
     pub callback_context: CallbackContext,
-    /// Why it has its status. For a delete in progress: the last error.
-    pub reason: Option<Reason>,
-    /// For people; sanitized.
-    pub message: Option<String>,
-    /// What helps after its last error of AWS; see [`Self::remedy`].
+    /// What helps after its last error of AWS; see [`ResourceRecord::remedy`].
     pub remedy: Option<Remedy>,
     /// For a delete in progress: the last error of AWS, which later polls do not repeat.
     pub last_error: Option<String>,
     /// For a delete that has failed because the resource is in use.
     pub last_call: Option<LastCall>,
-    /// If the run leaves it: the resources (`stack/LogicalId`) that it would block if a request retained it.
-    pub held_if_retained: Vec<String>,
     /// The final snapshot of a deleted resource.
     pub final_snapshot: Option<FinalSnapshot>,
     /// Whether it did not exist any more.
     pub already: bool,
-    /// The wave of its first call.
-    pub wave: u64,
-    /// Another stack that records it, too.
-    pub shared: Option<Shared>,
-    /// It is retained for a cause of its own, and another stack records it, too. So the lists of both can get an entry for it.
-    pub is_recorded_twice: bool,
+    /// How long all its calls took, in milliseconds.
+    pub ms: u64,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
-    /// A state needs it, so it must continue to work, also with what it needs outside the run.
-    pub needs_outside: bool,
-    /// It is retained for a choice from before its deployment. The mark has that choice, so the state keeps the template's policy.
-    pub is_chosen_earlier: bool,
-    /// For a retained resource that blocks the deletes of others: whether it still exists.
-    pub existence: Option<Existence>,
     /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
     /// a retained part that AWS deletes with its whole.
     pub goes_with_target: bool,
+}
+
+/// Holds what a run knows about a resource that it leaves in AWS, or may leave.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct StayRecord {
+    /// It is retained for a doubt, or with such data. The state gets `Retain` for it, because the run may delete the evidence.
+    pub is_in_doubt: bool,
+    /// It is retained for a choice from before its deployment. The mark has that choice, so the state keeps the template's policy.
+    pub is_chosen_earlier: bool,
+    /// A state needs it, so it must continue to work, also with what it needs outside the run.
+    pub needs_outside: bool,
+    /// It is retained for a cause of its own, and another stack records it, too. So the lists of both can get an entry for it.
+    pub is_recorded_twice: bool,
+    /// Another stack that records it, too.
+    pub shared: Option<Shared>,
+    /// For a retained resource that blocks the deletes of others: whether it still exists.
+    pub existence: Option<Existence>,
     /// For a retained part in a nested stack: the resource (`stack/LogicalId`) of another state with which AWS deletes it.
     pub left_to: Option<String>,
-    /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
-    pub is_remnant: bool,
-    pub foreseen: Foreseen,
-    /// How long all its calls took, in milliseconds.
-    pub ms: u64,
+    /// If the run leaves it: the resources (`stack/LogicalId`) that it would block if a request retained it.
+    pub held_if_retained: Vec<String>,
 }
 
 /// The one more call that a delete gets after it has failed because the resource is in use.
@@ -151,16 +187,16 @@ pub enum SharedStage {
 impl ResourceRecord {
     /// Whether its preflight check has no result yet and is repeated.
     pub(crate) fn is_unchecked(&self) -> bool {
-        matches!(self.preflight_result, Some(Preflight::Unknown { .. }))
+        matches!(self.check.result, Some(Preflight::Unknown { .. }))
     }
 
     pub(super) fn shared_stage(&self) -> Option<SharedStage> {
-        self.shared.as_ref().map(|shared| shared.stage)
+        self.stay.shared.as_ref().map(|shared| shared.stage)
     }
 
     /// Whether no delete of it has begun, and nothing has settled it.
     pub fn is_open(&self) -> bool {
-        self.status == Status::Waiting || self.preflight
+        self.status == Status::Waiting || self.check.is_in_flight
     }
 
     /// Sets the status, or fails if that change is illegal, and notes when the resource was settled.
@@ -168,41 +204,41 @@ impl ResourceRecord {
     pub(crate) fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
         if to.is_settled() {
-            (self.ended_at, self.waits_until) = (now, 0);
+            (self.delete.ended_at, self.delete.waits_until) = (now, 0);
         }
         if to == Status::Deleted {
             // The cluster that the delete of an instance has started runs on.
-            let started_cluster = self.callback_context.started_cluster.take();
-            self.callback_context = CallbackContext { started_cluster, ..CallbackContext::default() };
+            let started_cluster = self.delete.callback_context.started_cluster.take();
+            self.delete.callback_context = CallbackContext { started_cluster, ..CallbackContext::default() };
         }
         Ok(())
     }
 
     /// Says whether a task of the current wave checks or deletes it, or asks whether it exists.
     pub(crate) fn is_in_wave(&self) -> bool {
-        self.status == Status::InFlight || self.existence == Some(Existence::Asked)
+        self.status == Status::InFlight || self.stay.existence == Some(Existence::Asked)
     }
 
     /// Whether it is retained and may still exist.
     pub fn is_retained(&self) -> bool {
-        self.status == Status::Retained && self.existence != Some(Existence::Gone)
+        self.status == Status::Retained && self.stay.existence != Some(Existence::Gone)
     }
 
     /// Says whether its delete has begun and has not ended. A preflight check does not count.
     pub fn is_being_deleted(&self) -> bool {
-        matches!(self.status, Status::InFlight | Status::InProgress) && !self.preflight
+        matches!(self.status, Status::InFlight | Status::InProgress) && !self.check.is_in_flight
     }
 
     /// What helps, if its delete has failed with an error of AWS that a rule knows. Ebb's other codes say that themselves.
     pub fn remedy(&self) -> Option<Remedy> {
         let is_of_aws = matches!(self.reason, Some(Reason::Aws(_) | Reason::Ebb(Code::Denied | Code::ResourceTimeout)));
-        if self.status == Status::Failed && is_of_aws { self.remedy } else { None }
+        if self.status == Status::Failed && is_of_aws { self.delete.remedy } else { None }
     }
 
     /// Why this resource would make the run refuse before its first delete. A resource that is not deleted cannot.
     pub fn guard(&self) -> Option<(Code, &str)> {
-        let Some(Preflight::Refuses { reason, message }) = &self.preflight_result else { return None };
-        (self.status == Status::Waiting && self.shared.is_none()).then_some((*reason, message))
+        let Some(Preflight::Refuses { reason, message }) = &self.check.result else { return None };
+        (self.status == Status::Waiting && self.stay.shared.is_none()).then_some((*reason, message))
     }
 
     /// In a dry run that has ended: whether the teardown would delete it.

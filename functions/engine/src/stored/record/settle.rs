@@ -18,11 +18,11 @@ impl ResourceRecord {
     /// The result of a preflight check that is in flight does not count any more.
     fn forget_check(&mut self) -> Result<(), IllegalTransition> {
         if self.is_open() {
-            self.goes_with_target = false;
-            self.started_at = 0;
-            self.wave = 0;
+            self.delete.goes_with_target = false;
+            self.delete.started_at = 0;
+            self.delete.wave = 0;
         }
-        if std::mem::take(&mut self.preflight) { self.change(Status::Waiting, 0) } else { Ok(()) }
+        if std::mem::take(&mut self.check.is_in_flight) { self.change(Status::Waiting, 0) } else { Ok(()) }
     }
 }
 
@@ -37,7 +37,7 @@ impl RunRecord {
     /// Forgets all that the run has decided about a resource. If its delete is running, has succeeded or has failed, it stops the run.
     pub(crate) fn reopen(&mut self, id: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
-        if let Err(illegal) = reopening(row.status, row.started_at > 0) {
+        if let Err(illegal) = reopening(row.status, row.delete.started_at > 0) {
             return self.stop_if_illegal(id, Err(illegal));
         }
         let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(row);
@@ -56,6 +56,7 @@ impl RunRecord {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stored::record::{CheckRecord, DeleteRecord};
 
     #[test]
     fn only_a_resource_whose_delete_has_not_begun_can_be_reopened() {
@@ -69,7 +70,14 @@ mod tests {
             (Deleted, 0, Deleted),
         ] {
             let mut record = RunRecord::default();
-            record.resources.insert("Shop/Key".into(), ResourceRecord { status, started_at, ..ResourceRecord::default() });
+            record.resources.insert(
+                "Shop/Key".into(),
+                ResourceRecord {
+                    status,
+                    delete: DeleteRecord { started_at, ..DeleteRecord::default() },
+                    ..ResourceRecord::default()
+                },
+            );
             record.reopen("Shop/Key");
             assert_eq!((record.resources["Shop/Key"].status, record.run_error.is_none()), (afterwards, afterwards == Waiting));
         }
@@ -79,7 +87,11 @@ mod tests {
     fn to_retain_a_resource_whose_delete_has_begun_stops_the_run() {
         for (preflight, status) in [(true, Status::Retained), (false, Status::InFlight)] {
             let mut record = RunRecord::default();
-            let row = ResourceRecord { status: Status::InFlight, preflight, ..ResourceRecord::default() };
+            let row = ResourceRecord {
+                status: Status::InFlight,
+                check: CheckRecord { is_in_flight: preflight, ..CheckRecord::default() },
+                ..ResourceRecord::default()
+            };
             record.resources.insert("Shop/Orders".into(), row);
             record.settle("Shop/Orders", Status::Retained, Code::StillNeeded, "Api uses it");
             assert_eq!(record.resources["Shop/Orders"].status, status);

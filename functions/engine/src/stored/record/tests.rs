@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::graph::testing;
+use crate::stored::record::{CheckRecord, DeleteRecord};
 use crate::{migrate, waves};
 
 /// A record with everything in it that a record can hold.
@@ -22,20 +23,26 @@ fn full() -> RunRecord {
         let n = n as u64 + 1;
         *resource = ResourceRecord {
             status: Status::InProgress,
-            crashes: 1,
-            preflight: true,
-            preflight_result: Some(Preflight::Refuses { reason: Code::DataGuard, message: "why".into() }),
-            started_at: n,
-            accepted_at: n,
-            ended_at: n,
             waited_for: Some("S/Other".into()),
-            next_poll_at: n,
-            callback_context: json!({"token": ["t", 1.5]}).into(),
             reason: Some(Reason::aws("X")),
             message: Some("because".into()),
-            already: true,
-            wave: n,
-            ms: n,
+            delete: DeleteRecord {
+                crashes: 1,
+                started_at: n,
+                accepted_at: n,
+                ended_at: n,
+                next_poll_at: n,
+                callback_context: json!({"token": ["t", 1.5]}).into(),
+                already: true,
+                wave: n,
+                ms: n,
+                ..DeleteRecord::default()
+            },
+            check: CheckRecord {
+                is_in_flight: true,
+                result: Some(Preflight::Refuses { reason: Code::DataGuard, message: "why".into() }),
+                ..CheckRecord::default()
+            },
             ..resource.clone()
         };
     }

@@ -14,7 +14,7 @@ pub(super) fn started_cluster(record: &RunRecord, node: &Node) -> Option<Started
         _ if is_cluster(&row.resource_type) => row.physical_id.as_deref()?,
         _ => return None,
     };
-    let started = record.resources.values().filter_map(|other| other.callback_context.started_cluster.as_ref());
+    let started = record.resources.values().filter_map(|other| other.delete.callback_context.started_cluster.as_ref());
     started.filter(|cluster| cluster.is(id)).max_by_key(|cluster| cluster.stopped_again).cloned()
 }
 
@@ -25,7 +25,7 @@ fn is_cluster(resource_type: &str) -> bool {
 impl RunRecord {
     /// The clusters that were stopped before the run and that it leaves running.
     pub fn clusters_left_running(&self) -> Vec<&str> {
-        let started = || self.resources.values().filter_map(|row| row.callback_context.started_cluster.as_ref());
+        let started = || self.resources.values().filter_map(|row| row.delete.callback_context.started_cluster.as_ref());
         let is_running = |row: &ResourceRecord| {
             let own_clusters = || started().filter(|cluster| cluster.is(&row.physical_id));
             own_clusters().next().is_some() && own_clusters().all(|cluster| !cluster.stopped_again)
@@ -39,7 +39,7 @@ impl RunRecord {
 pub(super) fn snapshots(graph: &Graph, rows: &[Option<&ResourceRecord>], node: usize) -> usize {
     let quota = |n: usize| {
         let Node { row, fate, .. } = &graph.nodes()[n];
-        let goes = rows[n].is_some_and(|row| row.is_open() && row.shared.is_none());
+        let goes = rows[n].is_some_and(|row| row.is_open() && row.stay.shared.is_none());
         let has_own_data = final_snapshot::has_own_data(row);
         if *fate == Fate::Snapshot && goes && has_own_data { ebb_catalog::find(&row.resource_type).snapshot_quota } else { None }
     };

@@ -50,7 +50,7 @@ fn a_cluster_and_its_instances_know_that_a_deleted_instance_has_started_it() {
     let (graph, mut record) = databases();
     let started = StartedCluster { name: "shop".into(), stopped_again: false };
     let writer = record.resources.get_mut("S/Writer").unwrap();
-    writer.callback_context.started_cluster = Some(started.clone());
+    writer.delete.callback_context.started_cluster = Some(started.clone());
     for status in [Status::InFlight, Status::Deleted] {
         writer.change(status, 1).unwrap();
     }
@@ -64,6 +64,6 @@ fn a_cluster_and_its_instances_know_that_a_deleted_instance_has_started_it() {
     assert_eq!(deleted.clusters_left_running(), [""; 0]);
 
     let stopped = StartedCluster { stopped_again: true, ..started };
-    record.resources.get_mut("S/Reader").unwrap().callback_context.started_cluster = Some(stopped.clone());
+    record.resources.get_mut("S/Reader").unwrap().delete.callback_context.started_cluster = Some(stopped.clone());
     assert_eq!((cluster_of(&record, "Aurora"), record.clusters_left_running()), (Some(stopped), vec![]));
 }

@@ -45,14 +45,14 @@ pub(super) fn own_workloads(record: &RunRecord, graph: &Graph, wave: &[usize], n
     if !is_cluster(&node) {
         return None;
     }
-    let is_check = record.resources.get(&graph.nodes()[node].id)?.preflight;
+    let is_check = record.resources.get(&graph.nodes()[node].id)?.check.is_in_flight;
     // The delete of a daemon or of a custom resource may end tasks that no record names.
     let has_daemon = || record.resources.values().any(|row| row.resource_type == "AWS::ECS::Daemon");
     if is_check && (has_daemon() || is_needed_by_custom_resource(graph, node)) {
         return None;
     }
     let is_own = |row: &&ResourceRecord| match row.resource_type.as_str() {
-        "AWS::ECS::TaskDefinition" => row.shared.is_none(),
+        "AWS::ECS::TaskDefinition" => row.stay.shared.is_none(),
         // A service that the stack retains is no reason to refuse the stack, but the cluster does not wait for it.
         name => SERVICES.contains(&name) && (is_check || ends(row)),
     };

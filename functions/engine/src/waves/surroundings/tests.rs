@@ -49,7 +49,7 @@ fn resource(resource_type: &str, id: &str, properties: &Value) -> Value {
 }
 
 fn share(row: &mut ResourceRecord) {
-    row.shared = Some(Shared { with: "Other/Thing".into(), stage: Default::default(), part_of: None });
+    row.stay.shared = Some(Shared { with: "Other/Thing".into(), stage: Default::default(), part_of: None });
 }
 
 fn network() -> Stack {
@@ -114,7 +114,7 @@ fn a_cluster_learns_the_task_definitions_and_services_of_the_run() {
     assert_eq!(workloads(None).with("Job", share).own(1), Some(vec![web]));
     let keeps_web = || workloads(None).with("Web", |row| row.status = Status::Retained);
     assert_eq!(keeps_web().own(1), Some(vec![job]));
-    assert_eq!(keeps_web().with("Cluster", |row| row.preflight = true).own(1), both);
+    assert_eq!(keeps_web().with("Cluster", |row| row.check.is_in_flight = true).own(1), both);
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn a_wave_gets_no_more_fingerprints_than_fit_into_its_payload() {
 #[test]
 fn the_check_cannot_tell_what_a_custom_resource_or_a_daemon_runs() {
     for more in ["Custom::Migration", "AWS::ECS::Daemon"] {
-        assert_eq!(workloads(Some(more)).with("Cluster", |row| row.preflight = true).own(1), None, "{more}");
+        assert_eq!(workloads(Some(more)).with("Cluster", |row| row.check.is_in_flight = true).own(1), None, "{more}");
         assert_eq!(workloads(Some(more)).own(1).map(|own| own.len()), Some(2), "{more}");
     }
 }

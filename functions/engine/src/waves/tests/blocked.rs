@@ -178,7 +178,7 @@ fn late_and_unexpected_results_change_nothing() {
     let step = bench.record.step;
     // The same results again, too late. The result for B is missing.
     bench.plan(&stray);
-    assert_eq!((bench.status("B"), bench.row("B").crashes), (Status::InProgress, 1));
+    assert_eq!((bench.status("B"), bench.row("B").delete.crashes), (Status::InProgress, 1));
     assert_eq!(bench.record.step, step + 1);
 }
 
@@ -195,7 +195,7 @@ fn the_record_marks_a_resource_that_did_not_exist_any_more() {
     bench.plan(&[result]);
     let row = bench.row("A");
     assert_eq!(
-        (row.already, row.callback_context.clone(), row.ms, row.ended_at),
+        (row.delete.already, row.delete.callback_context.clone(), row.delete.ms, row.delete.ended_at),
         (true, CallbackContext::default(), 40, bench.now)
     );
 }
@@ -212,12 +212,12 @@ fn the_record_has_the_end_of_each_delete_and_what_it_waited_for() {
         let results = [ended(&bench, "Quick", T + 1_100), ended(&bench, "Slow", T + 5_000)];
         bench.now = T + 5_500;
         bench.plan(&results);
-        assert_eq!((bench.row("Quick").ended_at, bench.row("Slow").ended_at), (T + 1_100, T + 5_000));
+        assert_eq!((bench.row("Quick").delete.ended_at, bench.row("Slow").delete.ended_at), (T + 1_100, T + 5_000));
         assert_eq!((bench.row("Slow").waited_for.as_deref(), bench.row("Last").waited_for.as_deref()), (None, Some("S/Slow")));
         let result = ended(&bench, "Last", by_worker);
         bench.now = T + 7_000;
         bench.plan(&[result]);
-        assert_eq!(bench.row("Last").ended_at, recorded);
+        assert_eq!(bench.row("Last").delete.ended_at, recorded);
     }
 }
 

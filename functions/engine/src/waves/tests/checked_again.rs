@@ -103,7 +103,7 @@ fn checks_that_advance_continue_together_and_the_delete_gets_no_bookmark() {
         assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.callback_context.provider)), vec![Some(json!(position)); 2]);
     }
     bench.plan(&bench.all(CLEAR));
-    assert_eq!((bench.tasks()[0].mode.clone(), bench.row("Api").callback_context.is_empty()), (TaskMode::Delete, true));
+    assert_eq!((bench.tasks()[0].mode.clone(), bench.row("Api").delete.callback_context.is_empty()), (TaskMode::Delete, true));
     assert!(bench.tasks()[0].callback_context.is_empty());
 }
 
@@ -252,7 +252,7 @@ fn a_delete_whose_check_has_no_result_waits_and_is_skipped() {
     let mut bench = after(7, false);
     let begun = bench.now;
     while bench.status("Table") != Status::Skipped {
-        assert!(bench.tasks()[0].mode == TaskMode::CheckAndDelete && bench.row("Table").started_at == bench.now);
+        assert!(bench.tasks()[0].mode == TaskMode::CheckAndDelete && bench.row("Table").delete.started_at == bench.now);
         let result = unknown(&bench, "Table");
         bench.plan(&[result]);
         while bench.record.answer.next == PlanNext::Wait {

@@ -23,7 +23,10 @@ fn after_four_crashes_of_its_preflight_check_a_resource_has_failed() {
         bench.plan(crash.as_slice());
     }
     let row = bench.row("Table");
-    assert_eq!((preflights, row.reason.clone(), row.started_at, row.wave), (4, Some(Code::WorkerCrashed.into()), 0, 0));
+    assert_eq!(
+        (preflights, row.reason.clone(), row.delete.started_at, row.delete.wave),
+        (4, Some(Code::WorkerCrashed.into()), 0, 0)
+    );
     assert_eq!(bench.status("Base"), Status::Blocked);
 }
 

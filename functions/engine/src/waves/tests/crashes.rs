@@ -29,7 +29,7 @@ fn a_missing_result_counts_as_a_crash() {
     bench.plan(&[]);
     let only = [bench.result("A", TaskOutcome::Deleted)];
     assert_eq!(bench.plan(&only), PlanNext::Wait);
-    assert_eq!((bench.status("B"), bench.row("B").crashes), (Status::InProgress, 1));
+    assert_eq!((bench.status("B"), bench.row("B").delete.crashes), (Status::InProgress, 1));
     assert_eq!(bench.code("B"), Some("WorkerCrashed"));
 }
 

@@ -19,7 +19,7 @@ fn finished(nodes: Vec<Node>) -> Bench {
 }
 
 fn is_after(bench: &Bench, later: &str, earlier: &str) -> bool {
-    bench.row(later).wave > bench.row(earlier).wave
+    bench.row(later).delete.wave > bench.row(earlier).delete.wave
 }
 
 /// The planner builds the graph from the state, which loses the function while its interfaces are still there.

@@ -26,7 +26,7 @@ fn a_retained_resource_is_settled_in_the_first_record() {
     let record = record(&doc(POLICIES, Layout::Regional));
     for id in ["S/ArchiveBucket0A", "S/DataKey1B"] {
         assert_eq!(record.resources[id].status, Status::Retained, "{id}");
-        assert_eq!(record.resources[id].ended_at, T);
+        assert_eq!(record.resources[id].delete.ended_at, T);
     }
     assert_eq!(record.resources.values().filter(|r| r.status == Status::Waiting).count(), 9);
     assert_eq!(record_with_row(json!({"deletionPolicy": "RetainExceptOnCreate"})).resources["S/A"].status, Status::Retained);
@@ -44,7 +44,7 @@ fn a_resource_without_a_valid_id_or_policy_is_settled_in_the_first_record() {
         let record = record_with_row(fields.clone());
         let row = &record.resources["S/A"];
         assert_eq!((row.status, row.reason.as_ref().map(|reason| reason.name())), (status, Some(code)), "{fields}");
-        assert!(row.message.is_some() && row.ended_at == T, "{fields}");
+        assert!(row.message.is_some() && row.delete.ended_at == T, "{fields}");
     }
     // A retained resource needs no valid id.
     assert_eq!(

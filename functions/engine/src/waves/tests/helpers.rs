@@ -213,7 +213,7 @@ fn only_notifications_that_stay_in_a_shared_bucket_get_a_warning() {
     for (note, expected) in [("remove them by hand", 1), (Progress::OWN_ENTRIES_REMOVED, 0)] {
         let nodes = stack("Custom::S3BucketNotifications", BUCKET, json!({"BucketName": "shared"}));
         let mut bench = Bench::from_nodes(nodes, json!({}));
-        bench.record.resources.get_mut(&super::full("Helper")).unwrap().own_entries_only = true;
+        bench.record.resources.get_mut(&super::full("Helper")).unwrap().delete.own_entries_only = true;
         let bench = bench.finished(|task: &Task| TaskResult { message: Some(note.to_owned()), ..succeeds(task) });
         assert_eq!(bench.status("Helper"), Status::Deleted);
         assert_eq!(bench.record.warnings.iter().filter(|warning| warning.ends_with(note)).count(), expected);

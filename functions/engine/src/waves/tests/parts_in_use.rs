@@ -132,7 +132,7 @@ fn a_short_conflict_and_an_error_that_passes_are_retried() {
         let mut bench = with_version();
         bench.plan(&[retried(&bench, seconds, remedy)]);
         assert_ne!(bench.wave(), ["Function"]);
-        assert!(!bench.row("Version").goes_with_target);
+        assert!(!bench.row("Version").delete.goes_with_target);
     }
 }
 

@@ -116,7 +116,7 @@ fn a_call_is_repeated_if_the_fence_was_closed() {
         bench.now += 3_000;
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
     }
-    assert_eq!((bench.row("A").crashes, bench.record.drain_until), (0, 0));
+    assert_eq!((bench.row("A").delete.crashes, bench.record.drain_until), (0, 0));
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn a_paused_run_waits_and_starts_nothing() {
     bench.paused = true;
     let results = bench.all(CLEAR);
     assert_eq!(bench.plan(&results), PlanNext::Wait);
-    assert!(bench.row("Table").preflight_result.is_some());
+    assert!(bench.row("Table").check.result.is_some());
     bench.paused = false;
     bench.plan(&[]);
     bench.paused = true;
@@ -151,7 +151,7 @@ fn the_time_of_a_plan_never_goes_back() {
     bench.now -= 60_000;
     let result = bench.result("A", TaskOutcome::Deleted);
     bench.plan(&[result]);
-    assert_eq!((bench.record.at, bench.row("A").ended_at), (at, at));
+    assert_eq!((bench.record.at, bench.row("A").delete.ended_at), (at, at));
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn a_preflight_check_does_not_start_the_delete() {
     bench.now += 10_000;
     bench.plan(&preflights);
     let row = bench.row("Table");
-    assert_eq!((row.started_at, row.wave), (bench.now, 2));
+    assert_eq!((row.delete.started_at, row.delete.wave), (bench.now, 2));
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn a_preflight_check_is_repeated_after_a_crash() {
     let result = bench.result("Table", CLEAR);
     bench.plan(&[result]);
     assert!(!bench.tasks()[0].is_preflight());
-    assert_eq!(bench.row("Table").crashes, 0, "the crashes of the delete are counted separately");
+    assert_eq!(bench.row("Table").delete.crashes, 0, "the crashes of the delete are counted separately");
     let result = bench.result("Table", TaskOutcome::Deleted);
     assert_eq!(bench.plan(&[result]), PlanNext::Finish, "the run does not wait for a check that may still be running");
 }

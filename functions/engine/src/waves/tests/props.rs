@@ -178,10 +178,10 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
             // that plan answers with a wait.
             let mut settled = old.clone();
             if bench.record.answer.next == PlanNext::Finish || bench.record.drain_until > bench.record.at {
-                settled.held_if_retained.clone_from(&row.held_if_retained);
+                settled.stay.held_if_retained.clone_from(&row.stay.held_if_retained);
             }
             prop_assert!(!old.status.is_settled() || *row == settled, "{id} was settled");
-            prop_assert!(row.status != Status::Deleted || row.ended_at > 0);
+            prop_assert!(row.status != Status::Deleted || row.delete.ended_at > 0);
         }
         let tasks = bench.tasks();
         prop_assert!(tasks.len() <= MAX_TASKS);
@@ -251,7 +251,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
             }
         } else if !row.has_reason(Code::Guarded) {
             // A preflight check waits for nothing, so it can fail a resource that would be blocked later.
-            let failed_by_preflights = row.has_reason(Code::WorkerCrashed) && row.wave == 0;
+            let failed_by_preflights = row.has_reason(Code::WorkerCrashed) && row.delete.wave == 0;
             // Its handler could empty a guarded resource.
             let is_guarded = |other: &crate::ResourceRecord| other.has_reason(Code::Guarded);
             let may_be_kept = node.row.resource_type == "Custom::Seed" && bench.record.resources.values().any(is_guarded);

@@ -18,7 +18,7 @@ fn a_throttled_delete_times_out_only_after_its_first_accepted_call() {
     for _ in 0..60 {
         let result = throttled(&bench);
         assert_eq!(bench.plan(&[result]), PlanNext::Wait);
-        let delay = bench.row("Api").next_poll_at - bench.now;
+        let delay = bench.row("Api").delete.next_poll_at - bench.now;
         assert!((30_000..=240_000).contains(&delay), "{delay}");
         bench.now += delay;
         assert_eq!(bench.plan(&[]), PlanNext::Wave);

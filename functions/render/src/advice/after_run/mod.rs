@@ -378,7 +378,7 @@ mod tests {
     fn the_input_that_skips_a_snapshot_says_that_it_skips_all() {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::SnapshotQuota, message: "the quota is used up".into() };
-        record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
+        record.resources.get_mut("S/Table").unwrap().check.result = Some(found);
         for next in RunAdvice::from_record(&record, RunResult::DryRun).inputs {
             assert_eq!(next.effect.contains("gets a final snapshot"), next.input["skipFinalSnapshot"] == true, "{next:?}");
         }
@@ -388,7 +388,7 @@ mod tests {
     fn a_guard_that_no_option_switches_off_can_be_skipped_or_retained() {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::NoProvider, message: "nothing deletes it".into() };
-        record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
+        record.resources.get_mut("S/Table").unwrap().check.result = Some(found);
         let [skipping, retaining] = &RunAdvice::from_record(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
         assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;

@@ -36,14 +36,14 @@ pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
 /// The resources that stay because a guarded one needs them. Whoever keeps that one wants it to go on working.
 pub(super) fn needed_by_guarded(record: &RunRecord) -> impl Iterator<Item = &str> {
     let guarded = record.resources.values().filter(|row| row.has_reason(Code::Guarded));
-    let needed: BTreeSet<&String> = guarded.flat_map(|row| &row.held_if_retained).collect();
+    let needed: BTreeSet<&String> = guarded.flat_map(|row| &row.stay.held_if_retained).collect();
     needed.into_iter().map(String::as_str)
 }
 
 /// The blocked resources whose own guards would refuse the request that unblocks them.
 pub(super) fn guarded_behind(record: &RunRecord) -> impl Iterator<Item = &str> {
     let is_guarded =
-        |row: &ResourceRecord| row.status == Status::Blocked && matches!(row.preflight_result, Some(Preflight::Refuses { .. }));
+        |row: &ResourceRecord| row.status == Status::Blocked && matches!(row.check.result, Some(Preflight::Refuses { .. }));
     record.resources.iter().filter(move |(_, row)| is_guarded(row)).map(|(id, _)| id.as_str())
 }
 
@@ -55,7 +55,7 @@ pub(super) fn with_held<'a>(record: &'a RunRecord, ids: impl Iterator<Item = &'a
         if seen.insert(id) {
             all.push(id);
             next.extend(
-                record.resources.get(id).into_iter().flat_map(|row| row.held_if_retained.iter().rev()).map(String::as_str),
+                record.resources.get(id).into_iter().flat_map(|row| row.stay.held_if_retained.iter().rev()).map(String::as_str),
             );
         }
     }
@@ -78,7 +78,7 @@ fn way_out(row: &ResourceRecord) -> Option<WayOut> {
     if let Some(remedy) = row.remedy() {
         return Some(remedy.way_out());
     }
-    match (row.status, &row.reason, &row.preflight_result) {
+    match (row.status, &row.reason, &row.check.result) {
         (Status::Waiting | Status::InFlight | Status::InProgress | Status::Deleted | Status::Retained, ..) => None,
         // A nested stack fails by itself only if its state or its policy cannot be read.
         _ if is_nested_stack(row) => {
@@ -93,7 +93,7 @@ fn way_out(row: &ResourceRecord) -> Option<WayOut> {
 
 /// The code of Ebb because of which it stays. For a guarded resource, that of its check.
 pub(super) fn code_of(row: &ResourceRecord) -> Option<Code> {
-    match (&row.reason, &row.preflight_result) {
+    match (&row.reason, &row.check.result) {
         (None | Some(Reason::Ebb(Code::Guarded)), Some(Preflight::Refuses { reason, .. })) => Some(*reason),
         (reason, _) => reason.as_ref()?.code(),
     }

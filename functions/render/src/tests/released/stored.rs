@@ -122,15 +122,15 @@ fn what_cfb42a1_records_during_a_run_is_converted() {
     assert_eq!(record.run_error, Some(RunResult::LockLost.because("it was taken")));
 
     let db = &record.resources["S/Db"];
-    assert_eq!((db.status, db.next_poll_at, &db.preflight_result), (Status::InProgress, 9, &Some(Preflight::Clear)));
+    assert_eq!((db.status, db.delete.next_poll_at, &db.check.result), (Status::InProgress, 9, &Some(Preflight::Clear)));
     assert_eq!((&db.reason, db.message.as_deref()), (&Some(Reason::aws("Throttling")), Some("slow down")));
-    assert!(db.callback_context.is_unprotected());
-    assert_eq!(db.callback_context.provider, Some(memo));
+    assert!(db.delete.callback_context.is_unprotected());
+    assert_eq!(db.delete.callback_context.provider, Some(memo));
     let bucket = &record.resources["S/Bucket"];
-    assert!(bucket.preflight);
-    assert_eq!(bucket.preflight_result, Some(Preflight::Refuses { reason: Code::DataGuard, message: "it has objects".into() }));
+    assert!(bucket.check.is_in_flight);
+    assert_eq!(bucket.check.result, Some(Preflight::Refuses { reason: Code::DataGuard, message: "it has objects".into() }));
     assert!(record.resources["S/Queue"].has_reason(Code::FenceClosed));
-    assert_eq!(record.resources["S/Table"].callback_context.protection, Some(Protection::Restored));
+    assert_eq!(record.resources["S/Table"].delete.callback_context.protection, Some(Protection::Restored));
     assert_eq!(open(&json!(record)), record, "it is written in today's form");
 }
 

@@ -370,7 +370,7 @@ async fn a_deletion_protection_that_was_not_switched_on_again_is_reported() {
         let fixture = prepare(|record| {
             set(record, "S/Queue", status, Code::ResourceTimeout);
             let row = record.resources.get_mut("S/Queue").unwrap();
-            row.callback_context.protection = Some(Protection::Removed { at: T, was: "on".into() });
+            row.delete.callback_context.protection = Some(Protection::Removed { at: T, was: "on".into() });
         });
         if stopped {
             fixture.close().await.unwrap();
