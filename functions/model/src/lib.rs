@@ -47,5 +47,5 @@ pub use provider::progress::{CallbackContext, DeleteError, ErrorKind, FinalSnaps
 pub use provider::{Context, Fence, Provider};
 pub use request::option_names::RequestOption;
 pub use request::run::{Run, Target};
-pub use request::{Options, Request};
+pub use request::{Options, Request, Scope};
 pub use time::clock::{Clock, Millis};

@@ -203,6 +203,12 @@ impl Graph {
         &self.by_id
     }
 
+    /// Returns the node with this `stack/LogicalId`.
+    pub(crate) fn position(&self, id: &str) -> Option<usize> {
+        let place = self.by_id.binary_search_by(|&node| self.nodes[node].id.as_str().cmp(id)).ok()?;
+        Some(self.by_id[place])
+    }
+
     /// The value for each node, from `(node id, value)` pairs that are sorted by id.
     pub(crate) fn by_node<'t, T>(&self, sorted: impl IntoIterator<Item = (&'t String, T)>) -> Vec<Option<T>> {
         let mut found: Vec<Option<T>> = self.nodes.iter().map(|_| None).collect();

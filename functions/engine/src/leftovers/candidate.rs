@@ -3,6 +3,7 @@
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::{Millis, ResourceId, Row, Run, text};
 
+use crate::marks::key_name;
 use crate::stored::list::{Entry, Kind};
 use crate::stored::record::{Candidate, Existence, OtherCopies, ResourceAddress};
 use crate::task::Probe;
@@ -71,6 +72,26 @@ impl Candidate {
         let ResourceId { stack, logical_id } = ResourceId::in_stack("", &self.id);
         let row = record.cloned().unwrap_or_else(|| self.probe().row(logical_id, &self.resource_type));
         Node { fate: Fate::Retain(Retention::Policy), ..Node::new(stack, row) }
+    }
+
+    /// Tells a person why a resource stays for the candidate. `None` if nothing does.
+    pub(crate) fn why_it_needs(&self) -> Option<String> {
+        let id = &self.id;
+        match self.copies {
+            Some(copies) => Some(copies.why(id)),
+            None if self.treatment() != Treatment::Listed => None,
+            None if self.record_at.is_some() => Some(format!("is used by {id}, which an earlier deployment has left")),
+            None => Some(format!("may encrypt the orphan {id}")),
+        }
+    }
+
+    /// Says whether `node` stays if the candidate does. Its snapshots and backups need only its keys.
+    pub(crate) fn needs(&self, node: &Node) -> bool {
+        let is_its_key = key_name(&node.row).is_some_and(|name| self.facts.needs.contains(name));
+        match self.copies {
+            Some(_) => is_its_key && ebb_catalog::is_kms_key(&node.row.resource_type),
+            None => is_its_key || self.holds.contains(&node.id),
+        }
     }
 }
 

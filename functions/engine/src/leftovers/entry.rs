@@ -7,6 +7,7 @@ use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::id_case::is_same_id;
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
+use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::unique_id::differ;
 use ebb_model::log_groups::LOG_GROUP;
 
@@ -171,4 +172,10 @@ impl Entry {
             && is_same_id(resource_type, &self.physical_id, physical_id)
             && (self.id == id || !physical_id.is_empty() && is_whole_address(resource_type))
     }
+}
+
+/// Returns the names by which other entries can have this one in their `needs`.
+pub(crate) fn names(entry: &Entry) -> impl Iterator<Item = &str> {
+    let short = key_id(&entry.physical_id).filter(|id| *id != entry.physical_id);
+    [entry.physical_id.as_str()].into_iter().chain(short).chain(entry.facts.aliases.iter().map(String::as_str))
 }

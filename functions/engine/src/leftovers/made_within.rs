@@ -12,7 +12,6 @@ use ebb_model::request::MadeWithin;
 use ebb_model::{Code, Millis, Run};
 
 use super::WhyEntryStays;
-use super::choice::ChosenLeftovers;
 use crate::stored::list::{Entry, Kind, LeftBy};
 use crate::{Graph, Node, ResourceRecord, RunRecord};
 
@@ -91,19 +90,6 @@ impl Entry {
             // AWS makes a log group at its first line, which can come long after the deployment of its writer.
             Some(at) if self.kind == Kind::LogGroup => at >= within.from,
             _ => made.agrees_with(created_at, within),
-        }
-    }
-}
-
-impl ChosenLeftovers {
-    /// Lets each part stay whose whole lacks the proof, such as the policy that a preview has given to an imported bucket.
-    pub(super) fn retain_parts_without_proof(&mut self) {
-        for (id, bar) in self.bars.clone() {
-            if bar.code == Code::UnprovenOrigin {
-                for part in self.listed.with_parts(&id) {
-                    self.bars.entry(part.to_owned()).or_insert_with(|| bar.clone());
-                }
-            }
         }
     }
 }

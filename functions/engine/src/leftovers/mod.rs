@@ -3,12 +3,11 @@
 //! `onlyLeftovers` is a teardown of these rows.
 //!
 //! For example, a teardown retains the table `Orders` and its key, and saves their rows. Weeks later, a run with `onlyLeftovers`
-//! makes its [`choice`] among the entries, and builds its graph from the saved rows. That graph knows that the table needs the key,
+//! makes its [choice](crate::retention::chosen) among the entries, and builds its graph from the saved rows. That graph knows that the table needs the key,
 //! as the first one did.
 
 mod blockers;
 mod candidate;
-pub mod choice;
 mod earlier_entries;
 mod endings;
 mod entry;
@@ -35,6 +34,7 @@ mod update;
 mod tests;
 
 pub use candidate::Treatment;
+pub(crate) use entry::names;
 pub use fixed_names::{WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning};
 pub use link::is_console_link;
 pub use lives::Lives;

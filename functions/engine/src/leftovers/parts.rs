@@ -46,7 +46,7 @@ fn belongs(part: &str, link: Link) -> bool {
 }
 
 /// Maps each part among the entries to its whole, by their IDs in the run. A part and its whole are of one life.
-pub(super) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
+pub(crate) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
     let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
     let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over();
     for (id, entry) in listed.entries.iter().filter(|(_, entry)| was_recorded(entry) && entry.row_name().is_some()) {

@@ -138,7 +138,7 @@ fn after_last_check(entry: &Entry, within: MadeWithin) -> Standing {
 fn pass_on(entries: &[&Entry], standings: &mut [Standing]) {
     let mut by_name: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (n, entry) in entries.iter().enumerate().filter(|(_, entry)| !entry.is_copy()) {
-        for name in super::choice::names(entry) {
+        for name in super::names(entry) {
             by_name.entry(name).or_default().push(n);
         }
     }

@@ -24,7 +24,7 @@ use ebb_model::cdkd::kms::{key_id, key_texts};
 use ebb_model::{ResourceId, Row, Run, StateDoc};
 use holder::Gone;
 pub use in_teardown::{MarkedNeed, graph_with_holders};
-pub(crate) use in_teardown::{OwnHolders, reaches, retain, retain_for_holders, retain_for_marks};
+pub(crate) use in_teardown::{OwnHolders, is_needed_by_copies, reaches};
 pub use inside::needs_inside;
 pub use overridden::{note_overridden_choices, warn_of_overridden};
 pub use spared::{FoundMark, MarkedLogs, Spared};

@@ -21,7 +21,6 @@ mod links;
 mod network;
 mod order;
 mod other_copies;
-mod retain;
 mod statements;
 mod survivors;
 mod table;
@@ -39,7 +38,6 @@ pub(crate) use keys::{keys_named_by, secrets_of_deleted_databases, texts_of_keys
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 pub use order::graph_with_named_needs;
 pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
-pub(crate) use retain::{Ending, NeededSurvivor, retain_with, retain_with_survivors};
 pub(crate) use statements::statements;
 pub(crate) use survivors::{all_survivors, cause_of};
 pub(crate) use table::{Cause, HowItStays, follows};

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use ebb_model::Code;
+
 use super::{Cause, Links, Survivor, with_all_causes};
 use crate::stored::list::Entry;
 use crate::{Node, ResourceRecord, RunRecord};
@@ -24,5 +26,17 @@ pub(crate) fn cause_of(row: &ResourceRecord) -> Option<Cause> {
         _ if row.stay.needs_outside => Some(Cause::Neighbour),
         Cause::Request => Some(Cause::Request),
         _ => Some(Cause::Policy),
+    }
+}
+
+impl Cause {
+    /// Returns the cause for which a resource is retained, or `None` if it is not retained or does not exist any more.
+    pub(crate) fn from_retained_row(row: &ResourceRecord) -> Option<Cause> {
+        row.is_retained().then(|| match row.reason.as_ref().and_then(|reason| reason.code()) {
+            Some(Code::RetainedByRequest) => Cause::Request,
+            Some(Code::StillNeeded) => Cause::Neighbour,
+            Some(Code::Shared) => Cause::Shared,
+            _ => Cause::Policy,
+        })
     }
 }

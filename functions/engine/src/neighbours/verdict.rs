@@ -14,6 +14,7 @@ use super::needs::Use;
 use super::refusal::refuse_consumers;
 use super::{NeighbourData, Overlap};
 use crate::Node;
+use crate::marks::Spared;
 use crate::needs::Links;
 use crate::needs::between::{Consequence, How, NamedResource, Other, Relation, answer};
 use crate::stored::record::Exports;
@@ -364,4 +365,22 @@ pub struct Neighbour {
     pub name: String,
     /// Whether its state could be parsed. If not, its text contains the resource's names, and the resource stays in this state.
     pub is_certain: bool,
+}
+
+impl NeighbourVerdict {
+    /// Notes that something outside the run needs the resource `id`. Of several needs for one resource, the first wins. The
+    /// neighbours' own uses come first.
+    pub fn add_need(&mut self, id: &str, need: Need) {
+        self.needed.entry(id.to_owned()).or_insert(need);
+    }
+
+    /// Adds what the leftovers of other stacks need, and then what an earlier teardown has left on purpose.
+    pub fn add_marked(&mut self, marks: &Spared) {
+        for (id, why) in &marks.occupied {
+            self.add_need(id, Need::Hold(why.clone()));
+        }
+        for (id, why) in marks.needed.iter().chain(&marks.left_on_purpose) {
+            self.add_need(id, Need::Retain(why.clone()));
+        }
+    }
 }

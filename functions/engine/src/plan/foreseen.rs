@@ -2,7 +2,8 @@
 
 use ebb_model::{Result, RunResult};
 
-use crate::retention::causes::shared;
+use crate::retention::indexed_run::IndexedRun;
+use crate::retention::write::shared;
 use crate::{Graph, RunRecord, Status};
 
 impl RunRecord {
@@ -25,7 +26,7 @@ impl RunRecord {
     pub fn as_dry_run(&self, graph: Option<&Graph>) -> Option<RunRecord> {
         let mut record = self.clone();
         if record.resources.values().any(|row| row.stay.shared.is_some() && row.status == Status::Waiting) {
-            shared::foresee_in(&mut record, graph?);
+            IndexedRun::with(&mut record, graph?, shared::foresee);
         }
         record.run.dry_run = true;
         record.run_error = None;

@@ -13,7 +13,7 @@ use super::select::pick;
 use super::terms::chosen_in_words;
 use super::tree::Facts;
 use super::{Location, Select, Selection, Sweep, Tree};
-use crate::leftovers::choice::ChosenLeftovers;
+use crate::retention::chosen::ChosenLeftovers;
 use crate::stored::list::{Entry, Kind};
 
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.

@@ -7,10 +7,9 @@ use std::collections::{BTreeSet, HashMap};
 
 use ebb_model::cdkd::kms::is_data;
 
-use crate::critical_path::CriticalPath;
 use crate::needs::{Cause, HowItStays, Survivor, steps};
-use crate::retention::causes::leftovers::{retain_needed_leftovers, staying_with};
-use crate::retention::causes::plan_state::PlanState;
+use crate::retention::among_leftovers::{retain_needed_leftovers, staying_with};
+use crate::retention::indexed_run::IndexedRun;
 use crate::stored::mark::{Holder, HolderKind};
 use crate::{Graph, Node, RunRecord};
 
@@ -29,9 +28,9 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
     if listed.adopted.is_empty() {
         return needs;
     }
-    let (mut copy, critical_path) = (record.clone(), CriticalPath::from_graph(graph));
+    let mut copy = record.clone();
     let mut resources = std::mem::take(&mut copy.resources);
-    let state = PlanState::new(&mut copy, &mut resources, graph, &critical_path);
+    let state = IndexedRun::new(&mut copy, &mut resources, graph);
     let by_id: HashMap<&str, usize> = nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect();
     let is_left = |&other: &usize| !listed.adopted.contains(&nodes[other].id) && !record.is_leftover_gone(&nodes[other].id);
     for id in listed.adopted.iter().filter(|id| !record.is_leftover_gone(id)) {
@@ -60,8 +59,6 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
 
 /// The first record of a run for leftovers, in which also those are retained that stay only with others.
 pub fn with_all_survivors(mut record: RunRecord, graph: &Graph) -> RunRecord {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
-    retain_needed_leftovers(&mut PlanState::new(&mut record, &mut resources, graph, &critical_path));
-    record.resources = resources;
+    IndexedRun::with(&mut record, graph, retain_needed_leftovers);
     record
 }

@@ -8,12 +8,14 @@ use ebb_model::cdkd::resource::holds_mask;
 use ebb_model::cdkd::service_token;
 use ebb_model::cdkd::state::{NoAddress, Origin};
 use ebb_model::provider::snapshot;
-use ebb_model::{Caution, Code, Millis, Preflight, ProvisionedBy, Resource, Row, Run, text};
+use ebb_model::{Caution, Code, Millis, Preflight, ProvisionedBy, Resource, Row, Run, Scope, text};
 
 use super::{helpers, remnants};
 use crate::marks::choices;
-use crate::needs::{Links, retain_with_survivors};
-use crate::retention::causes::blocking_survivors;
+use crate::needs::Links;
+use crate::retention::indexed_run::IndexedRun;
+use crate::retention::write::along::retain_with_survivors;
+use crate::retention::write::blocking_survivors;
 use crate::stored::record::{RECORD_VERSION, StateDigests, StayRecord};
 use crate::{Fate, Graph, Node, ResourceRecord, RunRecord, Status};
 
@@ -62,11 +64,13 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     for &node in graph.by_id() {
         add_resource(&mut record, graph, &links, node);
     }
-    // Among leftovers, the first wave has to tell which survivors still exist.
-    if !record.run.is_of_leftovers() {
-        retain_with_survivors(&mut record, &links);
-    }
-    blocking_survivors::mark(graph, &links, &mut record.resources);
+    IndexedRun::with(&mut record, graph, |state| {
+        // Among leftovers, the first wave has to tell which survivors still exist.
+        if state.scope == Scope::Stack {
+            retain_with_survivors(state);
+        }
+        blocking_survivors::mark(state);
+    });
     record.warn_all(Caution::General, unmatched);
     record.warn_all(Caution::General, graph.warnings.clone());
     record.warn_all(Caution::MayFail, graph.nodes().iter().filter_map(lost_option));

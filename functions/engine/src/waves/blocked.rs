@@ -8,10 +8,10 @@ use ebb_model::time::words;
 use ebb_model::{Code, DeleteError, Millis, Reason, text};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
+use super::plan_state::PlanState;
 use super::{bound, helpers, last_call};
 use crate::marks::reaches;
 use crate::needs::{Cause, HowItStays, Link, Stay, Survivor, walk};
-use crate::retention::causes::plan_state::PlanState;
 use crate::stored::record::Existence;
 use crate::{ResourceRecord, RunRecord, Status};
 

@@ -6,8 +6,8 @@
 
 use ebb_model::Code;
 
+use super::plan_state::PlanState;
 use crate::Status;
-use crate::retention::causes::plan_state::PlanState;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum BlockingState {

@@ -8,10 +8,10 @@ use ebb_model::request::short_id;
 use ebb_model::{Code, Reason, Run, text};
 
 use super::blocking::BlockingState;
+use super::plan_state::PlanState;
 use super::{blocked, foresight, frontier};
 use crate::delete::can_be_protected;
 use crate::plan::binding::refuse_for;
-use crate::retention::causes::plan_state::PlanState;
 use crate::stored::record::foreseen::{Beyond, Effect};
 use crate::{ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 

@@ -4,9 +4,8 @@
 use super::existence::answer_of;
 use super::{PlanContext, frontier};
 use crate::leftovers::Treatment;
-use crate::orphans::retain_for;
 use crate::stored::record::{Answer, Candidate, Existence, PlanNext};
-use crate::{Graph, RetainedCheck, RunRecord, Task, TaskMode, TaskResult};
+use crate::{Graph, RetainedCheck, RunRecord, Task, TaskMode, TaskResult, orphans};
 
 /// Fewer than in other waves, because each task has an ID of up to 1 KiB.
 const AT_ONCE: usize = 40;
@@ -43,7 +42,7 @@ pub(super) fn in_flight(record: &RunRecord) -> Vec<Task> {
     tasks
 }
 
-/// Records the answers of the wave `asked`, and retains what the candidates need. Returns whether it may have retained anything.
+/// Records the answers of the wave `asked`. Returns whether anything may now stay for a candidate.
 pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: &[TaskResult]) -> bool {
     let has_begun = record.has_begun();
     let mut has_answers = false;
@@ -59,7 +58,7 @@ pub(super) fn apply(record: &mut RunRecord, graph: &Graph, asked: u64, results: 
         }
         let is_open = candidate.existence == Some(Existence::NotAsked);
         if !is_open && !has_begun {
-            retain_for(record, graph, &candidate);
+            orphans::note(record, graph, &candidate);
             has_answers = true;
         }
         let is_in_state = record.traces.orphans.iter().any(|orphan| candidate.stands_for(orphan));

@@ -19,9 +19,9 @@ use ebb_model::request::flags::verbatim;
 use ebb_model::request::label;
 use ebb_model::{Code, Preflight, Refusal, RequestOption, Row, Run, RunError};
 
+use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
 use crate::needs::{Links, emptied_by_helper, emptiers_among};
-use crate::retention::causes::plan_state::PlanState;
 use crate::task::{EmptiedStore, Owned, OwnerDoubt, OwnerQuestion, StackQuestion};
 use crate::{Graph, Node, ResourceRecord, RunRecord, TaskResult};
 

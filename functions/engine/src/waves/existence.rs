@@ -5,9 +5,9 @@
 
 use ebb_model::Preflight;
 
+use super::plan_state::PlanState;
 use super::{PlanContext, frontier};
-use crate::retention::causes::blocking_survivors::may_be_held;
-use crate::retention::causes::plan_state::PlanState;
+use crate::retention::write::blocking_survivors::may_be_held;
 use crate::stored::record::{Answer, Existence, PlanNext};
 use crate::{Status, TaskOutcome, TaskResult};
 

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use ebb_model::provider::blockers::Action;
 use ebb_model::{Caution, Code, text};
 
+use super::plan_state::PlanState;
 use super::{blocked, frontier};
-use crate::retention::causes::plan_state::PlanState;
-use crate::retention::causes::shared;
+use crate::retention::write::shared;
 use crate::{Node, ResourceRecord, RunRecord, Status};
 
 /// In a dry run, after its checks: settles everything that the teardown would leave. A guarded resource stays `Waiting`, with its

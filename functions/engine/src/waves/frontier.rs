@@ -6,11 +6,10 @@ use ebb_model::cdkd::kms::can_encrypt;
 use ebb_model::{Code, DeleteError, Millis, Preflight, Run};
 
 use super::blocking::BlockingState;
+use super::plan_state::PlanState;
 use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, bound, cloudformation, foresight, helpers, last_call, stale_uses, waiting};
 use crate::needs::{Links, asks_for_copies};
-use crate::retention::causes::plan_state::PlanState;
-use crate::retention::causes::shared;
 use crate::stored::record::{Answer, PlanNext};
 use crate::{Graph, ResourceRecord, RunRecord, Status};
 
@@ -207,7 +206,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
     let is_needed = |n: usize, row| {
         // Ebb deletes a shared resource only if the other stack gives it up, and that delete makes its own check. But the marks for
         // its copies have to be written before, and only this check asks what a key encrypts.
-        let is_own = !shared::is_shared(state, n);
+        let is_own = !state.is_shared(n);
         is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n) || cloudformation::needs_check(state, n))
             || asks_for_keys(record, state.graph, &state.links, n)
             || asker == Some(n)
@@ -290,8 +289,7 @@ pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) ->
     let graph = state.graph;
     let is_due = |row: &ResourceRecord| !row.is_unchecked() || row.delete.next_poll_at <= state.record.at + TOGETHER;
     let waiting = state.with_status(Status::Waiting).filter(|&(n, row)| !graph.nodes()[n].row.is_nested_stack() && is_due(row));
-    let waiting =
-        waiting.filter(|(_, row)| !row.delete.goes_with_target).map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n));
+    let waiting = waiting.filter(|(_, row)| !row.delete.goes_with_target).map(|(n, _)| n).filter(|&n| !state.is_shared(n));
     // A resource that is blocked does not have the status `Waiting` any more.
     let is_settled = |&other: &usize| state.status(other).is_none_or(|status| status.is_settled());
     let in_use = helpers::used_by_waiting_parts(state);

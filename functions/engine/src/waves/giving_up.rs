@@ -1,9 +1,8 @@
-//! When a run gives up the resources that another stack [records, too](crate::retention::causes::shared).
+//! When a run gives up the resources that another stack [records, too](crate::retention::write::shared).
 
 use super::blocking::BlockingState;
+use super::plan_state::PlanState;
 use crate::Status;
-use crate::retention::causes::plan_state::PlanState;
-use crate::retention::causes::shared::is_shared;
 use crate::stored::record::SharedStage;
 
 /// Gives up every shared resource that nothing else has to be deleted before. Returns whether there was one: then the
@@ -11,7 +10,7 @@ use crate::stored::record::SharedStage;
 pub(super) fn give_up(state: &mut PlanState<'_>, blocking_states: &[BlockingState]) -> bool {
     let is_free = |&node: &usize| state.graph.needed_by(node).iter().all(|&by| blocking_states[by] != BlockingState::Open);
     let waiting = state.with_status(Status::Waiting).map(|(node, _)| node);
-    let given_up: Vec<usize> = waiting.filter(|&node| is_shared(state, node)).filter(is_free).collect();
+    let given_up: Vec<usize> = waiting.filter(|&node| state.is_shared(node)).filter(is_free).collect();
     for &node in &given_up {
         if let Some(shared) = state.row_mut(node).and_then(|resource| resource.stay.shared.as_mut()) {
             shared.stage = SharedStage::GivenUp;

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 
 use ebb_model::Code;
 
+use super::plan_state::PlanState;
 use crate::Status;
 use crate::needs::{Cause, HowItStays, Survivor, walk};
-use crate::retention::causes::plan_state::PlanState;
 
 /// A request can retain only a hundred resources, so it is enough to look at the first ones.
 const MOST: usize = 400;

@@ -15,10 +15,10 @@ use std::collections::BTreeSet;
 use ebb_catalog::helpers::Helper;
 use ebb_model::{Caution, Code, Millis, Reason, Remedy, Row, text};
 
+use super::plan_state::PlanState;
 use crate::graph::reached;
 use crate::needs::{Link, Links};
-use crate::retention::causes::after_calls;
-use crate::retention::causes::plan_state::PlanState;
+use crate::retention::after_calls;
 use crate::{Graph, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.

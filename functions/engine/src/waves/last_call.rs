@@ -8,7 +8,7 @@
 
 use ebb_model::{Millis, Remedy};
 
-use crate::retention::causes::plan_state::PlanState;
+use super::plan_state::PlanState;
 use crate::stored::record::LastCall;
 use crate::{ResourceRecord, Status};
 

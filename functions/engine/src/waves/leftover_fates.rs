@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use ebb_model::Code;
 
-use crate::critical_path::CriticalPath;
 use crate::needs::why_copy_stays;
-use crate::retention::causes::leftovers::{retain_needed_leftovers, settle_guarded};
-use crate::retention::causes::plan_state::PlanState;
+use crate::retention::among_leftovers::{retain_needed_leftovers, settle_guarded};
+use crate::retention::indexed_run::IndexedRun;
 use crate::{Graph, RunRecord, Status};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +31,8 @@ pub type LeftoverFates = BTreeMap<String, LeftoverFate>;
 
 /// The fates in the run with this first record.
 pub fn leftover_fates(mut record: RunRecord, graph: &Graph) -> LeftoverFates {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
-    let mut state = PlanState::new(&mut record, &mut resources, graph, &critical_path);
+    let mut resources = std::mem::take(&mut record.resources);
+    let mut state = IndexedRun::new(&mut record, &mut resources, graph);
     settle_guarded(&mut state);
     retain_needed_leftovers(&mut state);
     let (run, listed) = (&state.record.run, &state.record.traces.listed);

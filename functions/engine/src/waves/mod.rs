@@ -29,6 +29,7 @@ mod last_call;
 mod leftover_fates;
 mod log_deletes;
 mod parents;
+mod plan_state;
 mod polling;
 mod rate_limit;
 mod remnants;
@@ -55,14 +56,13 @@ pub use log_deletes::begins_log_delete;
 pub use tasks::{existence_checks, share_reads, tasks};
 pub use warm_up::workers_to_warm_up;
 
+use self::plan_state::PlanState;
 use crate::leftovers::facts_in_states::note_facts;
-use crate::retention::causes;
+pub use crate::retention::among_leftovers::{expect_last_answers, leftovers_that_may_go};
+use crate::retention::causes::Answers;
 pub use crate::retention::causes::disposition;
 pub use crate::retention::causes::key_uses::order_keys;
-use crate::retention::causes::leftovers;
-pub use crate::retention::causes::leftovers::{expect_last_answers, leftovers_that_may_go};
-use crate::retention::causes::plan_state::PlanState;
-pub use crate::retention::causes::shared::share;
+use crate::retention::{among_leftovers, causes};
 use crate::stored::record::PlanNext;
 use crate::{CriticalPath, Graph, RunRecord, TaskResult};
 
@@ -108,10 +108,11 @@ pub fn advance(
     let in_progress = results::apply(&mut state, asked, results);
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
-    let has_retained = causes::apply_answers(&mut state, asked, results);
+    let answers = results.iter().filter(|result| result.step == asked).collect();
+    let has_retained = causes::apply_answers(&mut state, Answers { results: answers, are_about_orphans: has_answers });
     let questions = existence::ask(&mut state, context).or_else(|| candidates::ask(state.record, context));
     let answer = questions.unwrap_or_else(|| {
-        leftovers::settle(&mut state);
+        among_leftovers::settle(&mut state);
         blocked::settle(&mut state, false);
         match state.record.run_error {
             Some(_) => frontier::end(&mut state, context),

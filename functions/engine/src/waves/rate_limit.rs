@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use ebb_model::Millis;
 
-use crate::retention::causes::plan_state::PlanState;
+use super::plan_state::PlanState;
 
 /// Removes deletes that exceed a quota from the end of `free`. Returns when the next of them may begin.
 pub(super) fn hold_back(state: &PlanState<'_>, free: &mut Vec<usize>) -> Option<Millis> {

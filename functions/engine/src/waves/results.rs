@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use ebb_model::{Caution, Code, Millis, Preflight, Progress, Reason, text};
 
 use super::check_again::{self, CHECK_AGAIN};
+use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
 use super::{DRAIN, bound, cloudformation, helpers, last_call, stale_uses};
 use crate::delete::not_checked;
-use crate::retention::causes::after_calls;
-use crate::retention::causes::plan_state::PlanState;
+use crate::retention::after_calls;
 use crate::{RunRecord, Status, TaskOutcome, TaskResult};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.

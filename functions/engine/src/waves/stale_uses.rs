@@ -7,8 +7,8 @@
 
 use ebb_model::{Code, Millis, Preflight};
 
+use super::plan_state::PlanState;
 use crate::ResourceRecord;
-use crate::retention::causes::plan_state::PlanState;
 
 /// The time that AWS gets to catch up.
 const WAIT: Millis = 10_000;

@@ -6,11 +6,11 @@ use ebb_catalog::Method;
 use ebb_model::{Millis, ProvisionedBy};
 
 use super::blocking::BlockingState;
+use super::plan_state::PlanState;
 use super::polling::{max_wait, poll_delay};
 use crate::Node;
 use crate::critical_path::SHORT_RUN;
 use crate::graph::final_snapshot;
-use crate::retention::causes::plan_state::PlanState;
 
 /// How many workers may wait at the same time. Each of them calls AWS several times a second.
 const MOST: usize = 5;

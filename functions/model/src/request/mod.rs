@@ -18,6 +18,7 @@ pub mod resource_names;
 mod resource_timeout;
 pub mod run;
 pub mod saving;
+mod scope;
 
 pub use after_plans::PlanName;
 use context::RequestContext;
@@ -33,6 +34,7 @@ pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, in_requests, is_resource_id, region_and_stack, short_id};
 pub use resource_timeout::ResourceTimeout;
+pub use scope::Scope;
 use serde::Deserialize;
 
 use crate::cause::refusal::Choice;

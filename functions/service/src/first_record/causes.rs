@@ -1,7 +1,7 @@
-//! Reads what [`Causes`] needs in addition to the survey, and applies it to a first record.
+//! Reads what [`Evidence`] needs in addition to the survey, and applies it to a first record.
 
 use ebb_engine::marks::holder::Gone;
-use ebb_engine::retention::causes::Causes;
+use ebb_engine::retention::causes::Evidence;
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::{Bucket, Result};
 
@@ -14,12 +14,12 @@ pub(super) async fn apply(
     bucket: &dyn Bucket,
     record: &mut RunRecord,
     graph: &Graph,
-    surveyed: Causes<'_>,
+    surveyed: Evidence<'_>,
     gone: &Gone,
     unwritten: KeyHolders,
 ) -> Result<Vec<String>> {
     let key_needs = kms_keys::needs(bucket, &record.run, graph, gone, unwritten);
     let (bucket_key, mut marked) = tokio::try_join!(bucket_key::read(bucket, graph), key_needs)?;
     marked.extend_from_slice(surveyed.marked);
-    Ok(Causes { marked: &marked, bucket_key, ..surveyed }.apply(record, graph))
+    Ok(Evidence { marked: &marked, bucket_key, ..surveyed }.apply(record, graph))
 }

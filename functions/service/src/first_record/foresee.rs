@@ -7,7 +7,7 @@ use ebb_engine::graph::Reasons;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::key_holders::unwritten_key_holders;
 use ebb_engine::plan::binding;
-use ebb_engine::retention::causes::Causes;
+use ebb_engine::retention::causes::Evidence;
 use ebb_engine::stored::record::foreseen::{Effect, Offer};
 use ebb_engine::{Graph, ResourceRecord, RunRecord, Status, migrate, plan, waves};
 use ebb_model::{Bucket, BucketError, Code, Options, RequestOption, Result, Run, RunError, RunResult};
@@ -134,8 +134,11 @@ async fn first_record(
     record.traces.earlier_keys.clone_from(&asked.traces.earlier_keys);
     record.traces.outside_data.clone_from(&asked.traces.outside_data);
     let unwritten = unwritten_key_holders(&record, graph, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
-    let surveyed =
-        Causes { marked: &survey.marks.for_data, doubtful: doubtful.clone(), ..Causes::from_neighbours(&survey.found.verdict) };
+    let surveyed = Evidence {
+        marked: &survey.marks.for_data,
+        doubtful: doubtful.clone(),
+        ..Evidence::from_neighbours(&survey.found.verdict)
+    };
     causes::apply(at.bucket, &mut record, graph, surveyed, gone, unwritten).await?;
     Ok(record)
 }

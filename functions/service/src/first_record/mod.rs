@@ -17,11 +17,11 @@ mod saved_leftovers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::key_holders::unwritten_key_holders;
 use ebb_engine::marks::{MarkedNeed, choices, note_overridden_choices};
-use ebb_engine::retention::causes::{Causes, doubts};
+use ebb_engine::retention::causes::{Evidence, doubts};
+use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::sweep::last_deployment::last_deployment;
 use ebb_engine::waves::note_added_resources;
 use ebb_engine::{Graph, RunRecord, Status, waves};
@@ -103,8 +103,12 @@ pub(crate) async fn make(
     }
     let mut doubtful = found.without_policy.clone();
     doubtful.extend(unanswered.clone());
-    let surveyed =
-        Causes { choice: findings.choice, marked: &findings.for_data, doubtful, ..Causes::from_neighbours(&neighbours.verdict) };
+    let surveyed = Evidence {
+        choice: findings.choice,
+        marked: &findings.for_data,
+        doubtful,
+        ..Evidence::from_neighbours(&neighbours.verdict)
+    };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
     let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
 

@@ -7,10 +7,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::marks::{key_marks, some_to_ask};
+use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::stored::record::Existence;
 use ebb_engine::{Fate, Graph, Node, ResourceRecord, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_model::{Bucket, Clock, Code, Result};

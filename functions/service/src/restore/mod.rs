@@ -29,7 +29,7 @@ use serde_json::{Map, Value};
 use super::forecast::Forecaster;
 use crate::buckets::read_once::ReadOnce;
 use crate::neighbours::Neighbourhood;
-use crate::survey::only_leftovers::{Around, first_record, survey_of};
+use crate::survey::only_leftovers::{Around, first_record, record_for, survey_of};
 
 impl Forecaster<'_> {
     /// Works out how a deleted stack can be deployed again, with its data or without it, and what is in the way. `run` says where
@@ -237,11 +237,12 @@ impl Freeing<'_> {
         at.guardrails.check_options(&at.run.stack, &at.run.options)?;
         let survey = Box::pin(survey_of(at, self.list, around, state_key, &Gone::default())).await?;
         let needed = survey.found.verdict.needed.clone();
-        let bars = survey.choice.as_ref().map(|choice| choice.bars.clone()).unwrap_or_default();
+        // A state that records a leftover would hide that someone has chosen to retain it.
+        let without_states = record_for(at.run, &survey.graph, survey.choice.clone(), &Default::default(), at.clock.now());
         let (record, graph) = first_record(at.run, survey, at.clock.now());
         let mut to_confirm = BTreeMap::new();
         for (id, entry) in &record.traces.listed.entries {
-            let is_chosen = bars.get(id).is_some_and(|bar| bar.code == Code::RetainedByRequest);
+            let is_chosen = without_states.resources.get(id).is_some_and(|row| row.has_reason(Code::RetainedByRequest));
             let why = match needed.get(id) {
                 // A confirmation would take a key from the data that needs it.
                 _ if is_chosen || entry.resource_type.starts_with("AWS::KMS::") && entry.kind != Kind::Orphan => continue,

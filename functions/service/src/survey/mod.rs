@@ -20,9 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::guardrails::self_protection::SelfProtection;
 use ebb_engine::leftovers::Lives;
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::retention::causes::disposition;
+use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::stored::record::{Exports, Remains};
 use ebb_engine::{Graph, Guardrails, Node};
 use ebb_model::cdkd::state::Journal;

@@ -2,7 +2,7 @@
 
 use ebb_api::payload::PlanRequest;
 use ebb_engine::leftovers::facts_in_states::note_facts;
-use ebb_engine::retention::causes::Causes;
+use ebb_engine::retention::causes::Evidence;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, waves};
 use ebb_model::{Millis, Result, RunError, RunResult};
@@ -102,7 +102,7 @@ impl Planner<'_> {
                     Box::pin(retainers::add(neighbourhood, graph.nodes(), &mut found.verdict)).await?;
                 }
                 found.note(record);
-                Causes::from_neighbours(&found.verdict).apply(record, graph);
+                Evidence::from_neighbours(&found.verdict).apply(record, graph);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.retain_logs_of_others(&found.log_groups, &self.run.region);
                 Box::pin(remember::keys_of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;

@@ -1,4 +1,4 @@
-//! What the rule does with a resource that another stack records, too, and with one whose delete has begun.
+//! What the rule does with a resource that another stack records, too.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,6 @@ use serde_json::json;
 
 use crate::graph::testing::graph;
 use crate::marks::key_holders::key_holders;
-use crate::needs::retain::Ending;
 use crate::stored::mark::HolderKind;
 use crate::stored::record::{DeleteRecord, Shared, SharedStage, StayRecord};
 use crate::waves::begin;
@@ -36,34 +35,4 @@ fn a_table_that_another_stack_takes_over_needs_its_key_unless_this_run_deletes_i
         let holders = key_holders(&record, &graph).remove(KEY).unwrap_or_default();
         assert_eq!(Vec::from_iter(holders.iter().map(|holder| holder.kind)), expected, "{status:?}");
     }
-}
-
-#[test]
-fn a_delete_that_has_begun_is_not_called_retained() {
-    for (status, expected) in
-        [(Status::Waiting, Status::Retained), (Status::InFlight, Status::InFlight), (Status::InProgress, Status::InProgress)]
-    {
-        let resources = BTreeMap::from([(
-            "S/Key".to_owned(),
-            ResourceRecord { status, delete: DeleteRecord { wave: 3, ..DeleteRecord::default() }, ..Default::default() },
-        )]);
-        let mut record = crate::RunRecord { resources, at: 1, ..Default::default() };
-        Ending::FOR_DATA.give(&mut record, "S/Key", "a table needs it");
-        let key = &record.resources["S/Key"];
-        assert_eq!(key.status, expected);
-        assert_eq!(key.delete.wave == 3, status != Status::Waiting, "the answer of its wave still counts");
-    }
-}
-
-#[test]
-fn a_shared_resource_is_retained_for_data_but_not_for_a_neighbour() {
-    let mut record = RunRecord::default();
-    record.resources.insert(
-        "S/Key".to_owned(),
-        ResourceRecord { stay: StayRecord { shared: shared(), ..StayRecord::default() }, ..Default::default() },
-    );
-    Ending::NEEDED.give(&mut record, "S/Key", "a neighbour needs it");
-    assert_eq!(record.resources["S/Key"].status, Status::Waiting);
-    Ending::FOR_DATA.give(&mut record, "S/Key", "a table needs it");
-    assert_eq!(record.resources["S/Key"].status, Status::Retained);
 }

@@ -4,84 +4,73 @@
 //! For example, only the policy of a bucket gives a role of `Platform` access to it. The bucket is retained and its policy is
 //! deleted, so the reader notices. A later run with `deleteRetained` deletes the bucket, so that role holds nothing for ever.
 
-use std::collections::BTreeMap;
-
 use ebb_catalog::parts::is_store;
 use ebb_model::cdkd::history::{History, PastRun};
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Code, Millis, RequestOption, Row, Run, StateDoc, text};
 
-use super::whole;
+use super::Evidence;
 use crate::graph::Reasons;
 use crate::graph::fate::released;
 use crate::marks::key_holders::outside_key_holders;
 use crate::needs::own_keys;
 use crate::neighbours::shared_with_accounts;
-use crate::{Fate, Graph, Node, RunRecord, Status};
+use crate::retention::finding::{Finding, Rank};
+use crate::retention::indexed_run::IndexedRun;
+use crate::{Fate, Graph, Node, RunRecord};
 
 /// From this version of its schema on, cdkd records a `DeletionPolicy` in a state.
 const WITH_POLICIES: u64 = 5;
 
-/// Retains the `doubtful` resources, unless the request confirms them.
-pub(super) fn retain(record: &mut RunRecord, graph: &Graph, doubtful: &Reasons) {
-    if doubtful.is_empty() {
-        return;
-    }
-    let offer = record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
-    let mut retained = Reasons::new();
-    for node in graph.nodes() {
-        let confirmation = record.confirmation(node);
-        let (Some(why), Some(row)) = (doubtful.get(&node.id), record.resources.get_mut(&node.id)) else { continue };
-        if row.stay.shared.is_some() {
-            continue;
-        }
+/// Returns the doubtful resources of a stack.
+pub(super) fn in_stack(state: &IndexedRun<'_>, evidence: &Evidence<'_>) -> Vec<Finding> {
+    let (run, nodes) = (&state.record.run, state.graph.nodes());
+    let shared = if run.options.delete_retained { Reasons::new() } else { shared_with_accounts(nodes, run) };
+    let mut findings = Vec::new();
+    for (node, why) in with_other_doubts(shared, state, evidence) {
+        let Some(row) = state.row(node) else { continue };
         let is_only_needed = row.is_retained() && (row.has_reason(Code::StillNeeded) || row.has_reason(Code::HoldsRetained));
-        match confirmation {
-            Some(confirmed) if row.is_open() => {
-                record.warn_of_loss(confirmed, &format!("confirmResources deletes {}, although {why}", node.id));
-            }
-            None if row.is_open() => _ = retained.insert(node.id.clone(), format!("retained, because {why}{offer}")),
+        if row.is_open() {
+            findings.push(finding(state, node, why));
+        } else if is_only_needed && state.record.confirmation(&nodes[node]).is_none() {
             // The need can end before the doubt does, and `deleteData` alone would then delete the leftover.
-            None if is_only_needed && !record.run.is_of_leftovers() => {
-                (row.reason, row.stay.is_in_doubt) = (Some(Code::Retained.into()), true);
-                retained.insert(node.id.clone(), format!("{}. Also, {why}", row.message.as_deref().unwrap_or_default()));
-            }
-            _ => {}
+            let why = format!("{}. Also, {why}", row.message.as_deref().unwrap_or_default());
+            findings.push(Finding::new(state.id(node), Code::Retained, why).ranked(Rank::Always));
         }
     }
-    if !record.run.is_of_leftovers() {
-        let open =
-            Vec::from_iter(graph.nodes().iter().filter(|node| record.resources.get(&node.id).is_some_and(|row| row.is_open())));
-        whole::retain(record, graph, &retained, "is retained");
-        for node in open {
-            record.resources.entry(node.id.clone()).and_modify(|row| row.stay.is_in_doubt = row.is_retained());
-        }
-        return;
-    }
-    // `leftovers::settle` finds what stays with these.
-    for (id, why) in &retained {
-        record.settle(id, Status::Retained, Code::Retained, why);
-    }
+    findings
 }
 
-/// Returns the data that the stack's own policies let others read. `admitted` has the data with a reader in another stack.
-pub(super) fn with_outside_readers(run: &Run, nodes: &[Node], admitted: &BTreeMap<String, String>) -> Reasons {
-    let mut doubtful = shared_with_accounts(nodes, run);
-    if run.is_of_leftovers() {
-        // A leftover stays for as long as it is shared. For the other types, its check asks AWS whether that has ended.
-        doubtful.retain(|id, _| nodes.iter().any(|node| node.id == *id && !is_asked_for_shares(&node.row.resource_type)));
-    } else if run.options.delete_retained {
-        doubtful.clear();
-    }
-    if !run.options.delete_retained {
+/// Returns the doubtful leftovers. One that is shared with another account stays for as long as that lasts, whatever the options are.
+pub(super) fn among_leftovers(state: &IndexedRun<'_>, evidence: &Evidence<'_>) -> Vec<Finding> {
+    let nodes = state.graph.nodes();
+    let mut shared = shared_with_accounts(nodes, &state.record.run);
+    // For the other types, the check asks AWS whether the share has ended.
+    shared.retain(|id, _| nodes.iter().any(|node| node.id == *id && !is_asked_for_shares(&node.row.resource_type)));
+    with_other_doubts(shared, state, evidence).into_iter().map(|(node, why)| finding(state, node, why)).collect()
+}
+
+/// Returns the `doubtful` nodes and those that the evidence leaves in doubt, each with the reason. It leaves out what another stack
+/// records.
+fn with_other_doubts(mut doubtful: Reasons, state: &IndexedRun<'_>, evidence: &Evidence<'_>) -> Vec<(usize, String)> {
+    let nodes = state.graph.nodes();
+    if !state.record.run.options.delete_retained {
         // Access to a log group is nearly always that of its writer, such as a shared execution role.
         for node in nodes.iter().filter(|node| node.row.resource_type != LOG_GROUP) {
-            if let Some(principal) = admitted.get(&node.id) {
+            if let Some(principal) = evidence.neighbours.admitted.get(&node.id) {
                 doubtful.insert(node.id.clone(), format!("a policy of this stack gives {principal} access to it"));
             }
         }
     }
-    doubtful
+    doubtful.extend(evidence.doubtful.clone());
+    doubtful.extend(evidence.neighbours.unanswered.clone());
+    let own = (0..nodes.len()).filter(|&node| !state.is_shared(node));
+    own.filter_map(|node| Some((node, doubtful.remove(&nodes[node].id)?))).collect()
+}
+
+fn finding(state: &IndexedRun<'_>, node: usize, why: String) -> Finding {
+    let offer = state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes it");
+    Finding::new(state.id(node), Code::Retained, format!("retained, because {why}{offer}")).unless_confirmed(why)
 }
 
 /// Says whether the check of a leftover of this type asks AWS if it is still shared with another account.

@@ -1,15 +1,15 @@
-//! Applies what the checks of [keys](crate::retention::key_use) have found. All checks come before the first delete, so a plan
-//! shows which keys stay.
+//! Finds the keys that stay for what their [checks](crate::retention::key_use) have found.
 
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::kms::alias_and_key;
-use ebb_model::{Caution, Code, Preflight, RequestOption};
+use ebb_model::{Code, RequestOption, Scope};
 
-use super::plan_state::PlanState;
-use super::shared::is_shared;
+use super::Answers;
 use crate::marks::{key_name, reaches};
 use crate::needs::why_copy_stays;
+use crate::retention::finding::{Finding, Note};
+use crate::retention::indexed_run::IndexedRun;
 use crate::stored::list::Entry;
 use crate::stored::record::KeyUse;
 use crate::{Node, RunRecord, Status, TaskResult};
@@ -26,11 +26,10 @@ pub fn order_keys(record: &mut RunRecord, results: &[TaskResult]) {
     }
 }
 
-/// Records what the checks of the wave `asked` have found, and retains the keys that still encrypt data, with the aliases that
-/// they need. Returns whether it has retained a key or an alias.
-pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
-    for result in results.iter().filter(|result| result.step == asked) {
-        if let Some((found, key)) = result.key_use.as_deref().zip(position(state, &result.id)) {
+/// Records what the checks of keys have found.
+pub(super) fn note(state: &mut IndexedRun<'_>, answers: &Answers<'_>) {
+    for result in &answers.results {
+        if let Some((found, key)) = result.key_use.as_deref().zip(state.graph.position(&result.id)) {
             let outliving = if found.after.is_empty() { None } else { outliving_data(state, key) };
             let found = match outliving {
                 Some(outliving) => KeyUse { needs_aliases: found.needs_aliases, ..outliving },
@@ -39,41 +38,62 @@ pub(crate) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
             state.record.traces.key_uses.insert(result.id.clone(), found);
         }
     }
-    let mut has_retained = false;
-    for (id, found) in state.record.traces.key_uses.clone() {
-        // The run does not delete a key that another stack records, too. AWS's answer is stored, in case that record is removed
-        // during the run.
-        let Some(key) = position(state, &id).filter(|&key| !is_shared(state, key)) else { continue };
-        if state.status(key) == Some(Status::Waiting) {
-            has_retained |= retain(state, key, &found);
-        }
-        // In a run for leftovers, `leftovers::staying_with` retains the aliases.
-        if state.status(key) == Some(Status::Retained) && !state.record.run.is_of_leftovers() {
-            for alias in needed_aliases(state, key) {
-                let why = format!("stays with {id}, whose data may name it by an alias");
-                state.settle(alias, Status::Retained, Code::HoldsRetained, why);
-                has_retained = true;
-            }
-        }
-    }
-    has_retained
 }
 
-fn position(state: &PlanState<'_>, id: &str) -> Option<usize> {
-    state.graph.nodes().iter().position(|node| node.id == id)
+/// Returns the keys that still encrypt data, or may.
+pub(super) fn in_stack(state: &IndexedRun<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (key, found) in asked_keys(state) {
+        let (id, Some(why)) = (state.id(key), &found.why) else { continue };
+        let mut message = why.clone();
+        if state.record.traces.listed.entries.get(id).is_none_or(Entry::can_override_needs) {
+            message +=
+                state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes the key");
+        }
+        let finding = Finding::new(id, Code::HoldsRetained, message).unless_confirmed(format!("it {why}"));
+        findings.push(Finding { is_unanswered: found.is_unanswered(), ..finding });
+    }
+    findings
+}
+
+/// Returns the same keys as for a stack. Their list also learns whether AWS has answered.
+pub(super) fn among_leftovers(state: &IndexedRun<'_>) -> Vec<Finding> {
+    let noted = |key: Finding| match key.is_unanswered {
+        true => Finding { code: Code::StillNeeded, ..key }.noting(Note::Unasked),
+        false => key.noting(Note::RefusedByAws),
+    };
+    in_stack(state).into_iter().map(noted).collect()
+}
+
+/// Returns the aliases by which the data of a retained key may name it.
+pub(super) fn aliases(state: &IndexedRun<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (key, _) in asked_keys(state).filter(|&(key, _)| state.status(key) == Some(Status::Retained)) {
+        let why = format!("stays with {}, whose data may name it by an alias", state.id(key));
+        findings
+            .extend(needed_aliases(state, key).into_iter().map(|alias| Finding::new(state.id(alias), Code::HoldsRetained, &why)));
+    }
+    findings
+}
+
+/// Returns the keys about which AWS has said something. The run does not delete one that another stack records, too. AWS's answer
+/// is stored, in case that record is removed during the run.
+fn asked_keys<'a>(state: &'a IndexedRun<'_>) -> impl Iterator<Item = (usize, &'a KeyUse)> {
+    let keys = state.record.traces.key_uses.iter().filter_map(|(id, found)| Some((state.graph.position(id)?, found)));
+    keys.filter(|&(key, _)| !state.is_shared(key))
 }
 
 /// Returns why a key must stay although all its data belongs to resources of this run. That happens if one of them leaves a
 /// snapshot or backups, or if Ebb cannot be sure to delete it before the key.
-fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
+fn outliving_data(state: &IndexedRun<'_>, key: usize) -> Option<KeyUse> {
     let holds = &state.record.traces.listed.holds;
     for (n, data) in state.graph.nodes().iter().enumerate() {
-        // A run for leftovers skips data that already stays or is gone: `leftovers::settle` decides about its key.
-        let is_decided = state.record.run.is_of_leftovers() && state.status(n) != Some(Status::Waiting);
+        // A run for leftovers skips data that already stays or is gone: `among_leftovers::settle` decides about its key.
+        let is_decided = state.scope == Scope::Leftovers && state.status(n) != Some(Status::Waiting);
         if is_decided || !holds.get(&data.id).is_some_and(|held| held.contains(state.id(key))) {
             continue;
         }
-        let goes_first = state.status(n) != Some(Status::Retained) && !is_shared(state, n) && reaches(state.graph, n, key);
+        let goes_first = state.status(n) != Some(Status::Retained) && !state.is_shared(n) && reaches(state.graph, n, key);
         let why = if goes_first {
             why_copy_stays(&state.record.run, data).or_else(|| why_backup_of_volume_stays(state, data))
         } else {
@@ -90,7 +110,7 @@ fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
 /// Returns why the key of the FSx file system `data` must stay, if the run has an ONTAP volume. FSx can take a final backup of
 /// such a volume, with the key of its file system. A later run sees whether there is one.
 /// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteVolumeOntapConfiguration.html>
-fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<String> {
+fn why_backup_of_volume_stays(state: &IndexedRun<'_>, data: &Node) -> Option<String> {
     if data.row.resource_type != "AWS::FSx::FileSystem" {
         return None;
     }
@@ -99,38 +119,9 @@ fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<Stri
     Some(format!("may encrypt a final backup of {}", volume.id))
 }
 
-/// Retains `key` if its check has `found` a reason, unless the request confirms the key. Returns whether it has retained it.
-fn retain(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
-    let Some(why) = &found.why else { return false };
-    let id = state.id(key);
-    if let Some(confirmed) = state.record.confirmation(&state.graph.nodes()[key]) {
-        state.record.warn_of_loss(confirmed, &format!("confirmResources deletes {id}, although it {why}"));
-        return false;
-    }
-    let mut message = why.clone();
-    if state.record.traces.listed.entries.get(id).is_none_or(Entry::can_override_needs) {
-        message +=
-            state.record.run.offer(RequestOption::ConfirmResources.field(), ". With confirmResources, Ebb deletes the key");
-    }
-    let is_leftover = state.record.run.is_of_leftovers();
-    let mut code = Code::HoldsRetained;
-    if found.is_unanswered() {
-        state.record.warn(Caution::NotDeleted, &format!("{id} is retained, because it {message}"));
-        if is_leftover {
-            state.record.traces.listed.unasked.insert(id.to_owned());
-            code = Code::StillNeeded;
-        }
-    } else if is_leftover && let Some(row) = state.row_mut(key) {
-        // Its list remembers this like any other answer of AWS, so that a sweep does not start a run for it every night.
-        row.check.result = Some(Preflight::Refuses { reason: code, message: message.clone() });
-    }
-    state.settle(key, Status::Retained, code, message);
-    true
-}
-
 /// Returns the aliases that have to stay if `key` does. A run that has not asked about the key goes by what an earlier one has
 /// noted.
-pub(crate) fn needed_aliases(state: &PlanState<'_>, key: usize) -> Vec<usize> {
+pub(crate) fn needed_aliases(state: &IndexedRun<'_>, key: usize) -> Vec<usize> {
     let traces = &state.record.traces;
     let are_needed = match traces.key_uses.get(state.id(key)) {
         Some(found) => found.needs_aliases,

@@ -5,16 +5,19 @@
 //! with the policy `Delete` and a handler that empties it. The preview's teardown retains the bucket, and does not call the
 //! handler.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ebb_catalog::is_custom_resource;
 use ebb_model::id::nesting;
-use ebb_model::{Run, StackKey, root_of, text};
+use ebb_model::{Code, RequestOption, Run, StackKey, root_of, text};
 
-use super::whole;
 use crate::graph::Reasons;
 use crate::marks::holder::outlasts_other_stacks;
 use crate::needs::{EmptiedElsewhere, emptied_elsewhere};
+use crate::retention::chosen::ChosenLeftovers;
+use crate::retention::finding::{Finding, Rank};
+use crate::retention::indexed_run::IndexedRun;
 use crate::same::{Known, Sameness};
 use crate::stored::list::List;
 use crate::stored::mark::Holder;
@@ -87,9 +90,35 @@ pub fn emptied_to_judge<'a>(run: &Run, nodes: &'a [Node]) -> Vec<EmptiedElsewher
     emptied
 }
 
-/// Retains the `found` data (`stack/LogicalId`, with the reason), its handlers and its keys.
-pub(super) fn apply(record: &mut RunRecord, graph: &Graph, found: &Reasons) {
-    whole::retain(record, graph, found, "another stack has retained");
+/// Returns the `found` data of a stack (`stack/LogicalId`, with the reason). That reason tells more than the data's own policy.
+pub(super) fn in_stack(state: &IndexedRun<'_>, found: &Reasons) -> Vec<Finding> {
+    let data = state.graph.nodes().iter().filter_map(|node| found.get_key_value(&node.id));
+    data.map(|(id, why)| Finding::new(id, Code::Retained, why).ranked(Rank::OverOptions)).collect()
+}
+
+impl ChosenLeftovers {
+    /// Applies what other stacks have retained. `marked` has the entries of the marks, by the ID of each leftover. Returns the IDs
+    /// of those leftovers, even if the run may delete them.
+    pub fn add_retainers(&mut self, retainers: Retainers<'_>, marked: &BTreeMap<String, Vec<Holder>>) -> BTreeSet<String> {
+        let run = retainers.run;
+        let mut retained = BTreeSet::new();
+        for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| outlasts_other_stacks(&entry.resource_type)) {
+            let holders = marked.get(id).map(Vec::as_slice).unwrap_or_default();
+            let data = Known::from_entry(entry, &run.region);
+            if retainers.is_retained_by_another(&data, holders) {
+                retained.insert(id.clone());
+            }
+            if let Some(why) = retainers.why_it_stays(&data, holders) {
+                let option = if run.options.delete_retained {
+                    ""
+                } else {
+                    run.offer(RequestOption::DeleteRetained.field(), ". Its delete needs deleteRetained")
+                };
+                self.retained_elsewhere.push(Finding::new(id, Code::Retained, why + option));
+            }
+        }
+        retained
+    }
 }
 
 /// Returns the entries for the marks of the retained leftovers that leave their list because another stack has adopted them.

@@ -14,15 +14,25 @@ impl ResourceRecord {
         Ok(())
     }
 
-    /// Takes a resource whose delete has not begun back out of its wave.
-    /// The result of a preflight check that is in flight does not count any more.
-    fn forget_check(&mut self) -> Result<(), IllegalTransition> {
+    /// Settles a resource whose delete has not begun. The result of a preflight check that is in flight does not count any more.
+    pub(crate) fn settle_open(&mut self, to: Status, code: Code, why: &str, now: Millis) -> Result<(), IllegalTransition> {
         if self.is_open() {
             self.delete.goes_with_target = false;
             self.delete.started_at = 0;
             self.delete.wave = 0;
         }
-        if std::mem::take(&mut self.check.is_in_flight) { self.change(Status::Waiting, 0) } else { Ok(()) }
+        if std::mem::take(&mut self.check.is_in_flight) {
+            self.change(Status::Waiting, 0)?;
+        }
+        self.settle(to, code.into(), why, now)
+    }
+
+    /// Forgets all that the run has decided about the resource. Fails if its delete is running, has succeeded or has failed.
+    pub(crate) fn reopen(&mut self) -> Result<(), IllegalTransition> {
+        reopening(self.status, self.delete.started_at > 0)?;
+        let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(self);
+        *self = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
+        Ok(())
     }
 }
 
@@ -30,18 +40,15 @@ impl RunRecord {
     /// Settles the resource `stack/LogicalId`, whose delete has not begun.
     pub fn settle(&mut self, id: &str, to: Status, code: Code, why: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
-        let changed = row.forget_check().and_then(|()| row.settle(to, code.into(), why, self.at));
+        let changed = row.settle_open(to, code, why, self.at);
         self.stop_if_illegal(id, changed);
     }
 
     /// Forgets all that the run has decided about a resource. If its delete is running, has succeeded or has failed, it stops the run.
     pub(crate) fn reopen(&mut self, id: &str) {
         let Some(row) = self.resources.get_mut(id) else { return };
-        if let Err(illegal) = reopening(row.status, row.delete.started_at > 0) {
-            return self.stop_if_illegal(id, Err(illegal));
-        }
-        let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(row);
-        *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
+        let changed = row.reopen();
+        self.stop_if_illegal(id, changed);
     }
 
     /// Gives the run an error if `changed` is one, unless it has one already.

@@ -5,8 +5,9 @@ use serde_json::json;
 use super::defaults::succeeds;
 use super::{Bench, CLEAR};
 use crate::neighbours::Neighbour;
+use crate::retention::indexed_run::IndexedRun;
+use crate::retention::write::shared::share;
 use crate::stored::record::OtherCopies;
-use crate::waves::share;
 use crate::{Status, TaskResult};
 
 const KEY: &str = "11111111-2222-4333-8444-555555555555";
@@ -21,7 +22,7 @@ fn a_key_stays_for_the_backup_of_a_table_that_the_other_stack_gives_up_during_th
             ["Jobs", "AWS::SQS::Queue"],
         ]));
         let other = BTreeMap::from([("S/Orders".to_owned(), Neighbour { name: "Other".into(), is_certain: true })]);
-        share(&mut bench.record, &bench.graph, &bench.critical_path, &other);
+        IndexedRun::with(&mut bench.record, &bench.graph, |state| share(state, &other));
         bench.plan(&[]);
         let answer = |task: &crate::Task| TaskResult {
             other_copies: if task.asks_for_copies { found } else { None },
@@ -30,7 +31,7 @@ fn a_key_stays_for_the_backup_of_a_table_that_the_other_stack_gives_up_during_th
         bench.plan(&bench.tasks().iter().map(answer).collect::<Vec<_>>());
         assert_eq!((bench.wave(), bench.status("Key")), (vec!["Jobs".to_owned()], Status::Waiting));
 
-        share(&mut bench.record, &bench.graph, &bench.critical_path, &BTreeMap::new());
+        IndexedRun::with(&mut bench.record, &bench.graph, |state| share(state, &BTreeMap::new()));
         while !bench.tasks().is_empty() {
             bench.plan(&bench.tasks().iter().map(succeeds).collect::<Vec<_>>());
         }

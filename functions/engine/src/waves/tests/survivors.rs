@@ -12,9 +12,9 @@ use super::{Bench, run};
 use crate::graph::Reasons;
 use crate::neighbours::{Need, Neighbour};
 use crate::retention::causes::disposition::decide;
-use crate::retention::causes::needed::retain_for_others;
-use crate::retention::causes::shared::foresee_in;
-use crate::waves::share;
+use crate::retention::indexed_run::IndexedRun;
+use crate::retention::write::needed::retain_for_others;
+use crate::retention::write::shared::{foresee, share};
 use crate::{Graph, Node, Status, Task, TaskOutcome, TaskResult};
 
 const STATES: [&str; 8] = [
@@ -45,12 +45,14 @@ fn finished(state: &str, id: &str, cause: &str) -> Bench {
     decide(&mut nodes, &run, &Default::default(), &Reasons::new());
     let (mut bench, id) = (Bench::from_graph(Graph::build(nodes).unwrap(), run), format!("S/{id}"));
     match cause {
-        "neighbour" => retain_for_others(&mut bench.record, &bench.graph, &[(id.clone(), Need::Retain("why".into()))].into()),
+        "neighbour" => IndexedRun::with(&mut bench.record, &bench.graph, |state| {
+            retain_for_others(state, &[(id.clone(), Need::Retain("why".into()))].into())
+        }),
         "shared" => {
             let found = BTreeMap::from([(id.clone(), Neighbour { name: "Other".into(), is_certain: true })]);
-            share(&mut bench.record, &bench.graph, &bench.critical_path, &found);
+            IndexedRun::with(&mut bench.record, &bench.graph, |state| share(state, &found));
             // This decides at once, without giving the resource up first.
-            foresee_in(&mut bench.record, &bench.graph);
+            IndexedRun::with(&mut bench.record, &bench.graph, foresee);
         }
         _ => {}
     }

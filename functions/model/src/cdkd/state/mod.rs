@@ -194,7 +194,7 @@ impl StateDoc {
         outputs.filter_map(|(name, value)| Some((name, serde_json::from_str(value.get()).ok()?)))
     }
 
-    /// Resources that this stack gives up, because another one records them, too. See `ebb_engine::retention::causes::shared::share`.
+    /// Resources that this stack gives up, because another one records them, too. See `ebb_engine::retention::write::shared::share`.
     pub fn given_up(&self) -> BTreeSet<String> {
         self.top.get(GIVEN_UP).and_then(|rows| serde_json::from_str(rows.get()).ok()).unwrap_or_default()
     }

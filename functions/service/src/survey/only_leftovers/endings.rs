@@ -1,9 +1,9 @@
 //! Finds the entries that leave their list without an answer of AWS.
 
 use ebb_engine::StateSummary;
-use ebb_engine::leftovers::WhyEntryStays;
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::neighbours::Need;
+use ebb_engine::retention::chosen::ChosenLeftovers;
+use ebb_engine::retention::finding::{Finding, Rank};
 use ebb_engine::stored::list::Entry;
 use ebb_model::{Bucket, Code, Run};
 use ebb_store::IndexedState;
@@ -21,21 +21,17 @@ pub(super) fn note(run: &Run, choice: &mut ChosenLeftovers, found: &mut Neighbou
         {
             found.verdict.add_need(id, Need::Retain(why.to_owned()));
             // Its usual reason advises a confirmation, for which the entry would be missing.
-            if let Some(bar) = choice.bars.get_mut(id) {
-                why.clone_into(&mut bar.why);
-            }
+            choice.last_words.push(Finding::new(id, Code::Retained, why).ranked(Rank::OnlyWords));
             choice.listed.adopted.insert(id.clone());
         }
         if entry.nested_stack().is_some_and(|stack| !states.has_stack(&run.key().sibling(&stack))) {
-            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, "its state does not exist any more"));
+            choice.last_words.push(Finding::new(id, Code::RecordGone, "its state does not exist any more").ranked(Rank::Always));
         }
         if let Some(why) = entry.why_left_for_others()
             && entry.too_young(run).is_none()
+            && !found.verdict.shared.contains_key(id)
         {
-            let is_chosen = choice.bars.get(id).is_some_and(|bar| bar.code != Code::Retained);
-            if !is_chosen && !found.verdict.shared.contains_key(id) {
-                choice.bars.insert(id.clone(), WhyEntryStays::new(Code::RecordGone, why));
-            }
+            choice.last_words.push(Finding::new(id, Code::RecordGone, why).ranked(Rank::OverOptions));
         }
     }
 }
@@ -50,7 +46,9 @@ pub(super) async fn unlist_repeated_creates(bucket: &dyn Bucket, run: &Run, choi
             && let Ok(Some(state)) = state_file::read_only(bucket, &run.key().sibling(stack)).await
             && state.contains(logical_id)
         {
-            choice.bars.insert(id.clone(), WhyEntryStays::new(Code::Shared, "a later deployment has created its logical ID"));
+            choice
+                .last_words
+                .push(Finding::new(id, Code::Shared, "a later deployment has created its logical ID").ranked(Rank::Always));
             choice.listed.adopted.insert(id.clone());
         }
     }

@@ -8,21 +8,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::guardrails::self_protection::SelfProtection;
 use ebb_engine::leftovers::Lives;
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::leftovers::graph::graph;
 use ebb_engine::marks::holder::{Gone, outlasts_other_stacks};
 use ebb_engine::marks::paths::MarkPaths;
-use ebb_engine::neighbours::Need;
 use ebb_engine::neighbours::all_lists::AllLists;
-use ebb_engine::retention::causes::Causes;
+use ebb_engine::neighbours::{Need, NeighbourVerdict};
+use ebb_engine::retention::causes::Evidence;
 use ebb_engine::retention::causes::retained_elsewhere::Retainers;
+use ebb_engine::retention::chosen::ChosenLeftovers;
+use ebb_engine::retention::finding::{Finding, Rank};
 use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::waves::LeftoverFate;
 use ebb_engine::{Graph, Guardrails, Node, RunRecord, waves};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::id::nesting;
-use ebb_model::{Millis, RequestOption, ResourceId, Result, Run, RunResult, StackKey, text};
+use ebb_model::{Code, Millis, RequestOption, ResourceId, Result, Run, RunResult, StackKey, text};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::leftovers::{adoptable, saved_rows};
 use ebb_store::marks::retained;
@@ -115,11 +116,8 @@ async fn try_options(
     let (record, graph) = first_record(&run, survey, at.clock.now());
     let mut fates = waves::leftover_fates(record, &graph);
     for (id, entry) in choice.listed.entries.iter().filter(|(_, entry)| lacks_option(entry)) {
-        if let Some(LeftoverFate::Needed { why } | LeftoverFate::Stays { why }) = fates.remove(&entry.key())
-            && let Some(bar) = choice.bars.get_mut(id)
-        {
-            // The code decides what stays with the entry, so only the words change.
-            bar.why = why;
+        if let Some(LeftoverFate::Needed { why } | LeftoverFate::Stays { why }) = fates.remove(&entry.key()) {
+            choice.last_words.push(Finding::new(id, Code::Retained, why).ranked(Rank::OnlyWords));
             choice.listed.stay_anyway.insert(id.clone());
         }
     }
@@ -180,7 +178,8 @@ async fn choice_with_rows(
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
     let mut list = list.clone();
     let tried_creates = Box::pin(at.note_failed_pushes(&mut list, states)).await?;
-    let mut choice = ChosenLeftovers { tried_creates, ..ChosenLeftovers::choose(&list, run, guardrails, &own) };
+    let mut choice = ChosenLeftovers::choose(&list, run, guardrails, &own);
+    choice.tried_creates = tried_creates;
     let mut lives = Lives::default();
     refuse_unknown_names(&choice, run)?;
     saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
@@ -205,9 +204,19 @@ async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives
 
 /// The first record of a run with this survey, before AWS is asked.
 pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord, Graph) {
-    let mut record = waves::begin(run.clone(), &survey.graph, BTreeMap::new(), Vec::new(), now);
-    Causes { choice: survey.choice, ..Causes::from_neighbours(&survey.found.verdict) }.apply(&mut record, &survey.graph);
-    (record, survey.graph)
+    (record_for(run, &survey.graph, survey.choice, &survey.found.verdict, now), survey.graph)
+}
+
+pub(crate) fn record_for(
+    run: &Run,
+    graph: &Graph,
+    choice: Option<ChosenLeftovers>,
+    neighbours: &NeighbourVerdict,
+    now: Millis,
+) -> RunRecord {
+    let mut record = waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), now);
+    Evidence { choice, ..Evidence::from_neighbours(neighbours) }.apply(&mut record, graph);
+    record
 }
 
 /// Refuses a name in `retainResources` or `confirmResources` that is no leftover of the stack. A misspelt ID would spare nothing.

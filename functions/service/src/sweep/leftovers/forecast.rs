@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ebb_engine::leftovers::choice::ChosenLeftovers;
 use ebb_engine::marks::holder::Gone;
+use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::stored::list::{Entry, List};
 use ebb_engine::sweep::leftovers::{all_needed, is_time_to_ask, nothing_due, refused_by_aws, with_data};
 use ebb_engine::sweep::room::Room;

@@ -6,95 +6,19 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use ebb_model::{Code, Millis, Preflight, Reason, RequestOption, text};
+use ebb_model::{Code, Preflight, Reason, RequestOption, Scope};
 
-use super::plan_state::PlanState;
-use crate::critical_path::CriticalPath;
+use super::causes::key_uses::needed_aliases;
 use crate::needs::{Cause, Link, Survivor, follows, steps, why_copy_stays};
-use crate::neighbours::{Need, NeighbourVerdict};
+use crate::retention::indexed_run::IndexedRun;
 use crate::stored::list::Entry;
 use crate::stored::record::Existence;
-use crate::{ResourceRecord, RunRecord, Status, TaskResult};
-
-/// The time of a state can be this much too early, because S3 dates an object in whole seconds.
-const S3_ROUNDING: Millis = 1_000;
-
-/// Retains the leftovers that the states of the bucket record or need. A delete that has begun does not change.
-pub(crate) fn retain_for_states(record: &mut RunRecord, verdict: &NeighbourVerdict) {
-    note_users(record, verdict);
-    for (id, need) in &verdict.needed {
-        let Need::Retain(why) = need else { continue };
-        let recorded_at = verdict.recorded_at.get(id).copied().unwrap_or_default();
-        let listed = &record.traces.listed;
-        let is_adopted = listed.entries.get(id).is_some_and(|entry| recorded_at > 0 && recorded_at + S3_ROUNDING > entry.left_at);
-        let parts = if is_adopted { Vec::from_iter(listed.with_parts(id).into_iter().map(str::to_owned)) } else { Vec::new() };
-        // If the leftover stays because a stack used it lately, and one still does, the present use is the more helpful reason.
-        let is_young_by_use = listed.entries.get(id).is_some_and(|entry| entry.was_used_lately(&record.run))
-            && record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
-        retain_for_state(record, id, why, verdict.shared.contains_key(id) || is_young_by_use);
-        for part in parts.iter().filter(|part| !verdict.needed.contains_key(*part)) {
-            retain_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
-        }
-        let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
-        // A deployment that adopts a user pool does not adopt its groups. They stay in the list, because they still need an
-        // import.
-        let entries = &record.traces.listed.entries;
-        let is_item =
-            |part: &String| entries.get(part).is_some_and(|entry| ebb_catalog::parts::is_item_of_pool(&entry.resource_type));
-        let adopted: Vec<String> = parts.into_iter().filter(is_retained).filter(|part| part == id || !is_item(part)).collect();
-        record.traces.listed.adopted.extend(adopted);
-    }
-}
-
-/// Notes in the run record which stacks use each leftover.
-fn note_users(record: &mut RunRecord, verdict: &NeighbourVerdict) {
-    let (Some(users), listed) = (&verdict.users, &mut record.traces.listed) else { return };
-    for (id, entry) in &listed.entries {
-        // A use that an earlier look of this run has seen counts, even if it has ended since.
-        let seen = listed.users.remove(id).unwrap_or_default();
-        let now = &users.current_users(id, &entry.notes.used_by) | &seen;
-        if !now.is_empty() || !entry.notes.used_by.is_empty() {
-            listed.users.insert(id.clone(), now);
-        }
-    }
-}
-
-/// Treats a leftover as adopted if a check of the wave `asked` has found it in a CloudFormation stack. It and its parts then stay
-/// in AWS and leave the list, as if a state recorded them.
-pub(crate) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
-    for result in results.iter().filter(|result| result.step == asked && result.is_adopted) {
-        settle_guarded(state);
-        let parts: BTreeSet<String> = state.record.traces.listed.with_parts(&result.id).into_iter().map(str::to_owned).collect();
-        for node in 0..state.graph.nodes().len() {
-            let id = state.id(node);
-            if parts.contains(id) && state.status(node) == Some(Status::Waiting) {
-                state.settle(node, Status::Retained, Code::Shared, "it belongs to a resource that CloudFormation has");
-            }
-            if let Some(row) = state.row_mut(node).filter(|row| parts.contains(id) && row.is_retained()) {
-                row.stay.needs_outside = true;
-                state.record.traces.listed.adopted.insert(id.to_owned());
-            }
-        }
-    }
-}
-
-/// Retains a leftover that a state records or needs. If it is retained already, `why` replaces its reason only if `outweighs` is
-/// set.
-fn retain_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
-    let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
-    row.stay.needs_outside = true;
-    if row.is_open() {
-        record.settle(id, Status::Retained, Code::StillNeeded, why);
-    } else if outweighs {
-        row.reason = Some(Code::StillNeeded.into());
-        row.message = Some(text::display(why));
-    }
-}
+use crate::{ResourceRecord, RunRecord, Status};
 
 /// Decides which leftovers stay: those that a check refuses, those that these or others need, and those for which the run has no
-/// room. It does nothing in a teardown.
-pub(crate) fn settle(state: &mut PlanState<'_>) {
-    if state.record.run.is_of_leftovers() {
+/// room. In a teardown, a guard refuses the stack, and each cause has retained what stays with its survivors.
+pub(crate) fn settle(state: &mut IndexedRun<'_>) {
+    if state.scope == Scope::Leftovers {
         settle_guarded(state);
         retain_needed_leftovers(state);
         defer_the_rest(state);
@@ -102,7 +26,7 @@ pub(crate) fn settle(state: &mut PlanState<'_>) {
 }
 
 /// Retains each leftover that its check has refused, and fails each one whose check has failed.
-pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
+pub(crate) fn settle_guarded(state: &mut IndexedRun<'_>) {
     for node in 0..state.graph.nodes().len() {
         let Some((code, why)) = state.row(node).and_then(ResourceRecord::guard) else { continue };
         // The leftover stays whether its check has refused or failed. A failed check counts as a failure, so that the run does
@@ -118,13 +42,13 @@ pub(crate) fn settle_guarded(state: &mut PlanState<'_>) {
 }
 
 /// Returns the entry that the list of leftovers has for `node`.
-fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
+fn entry<'a>(state: &'a IndexedRun<'_>, node: usize) -> Option<&'a Entry> {
     state.record.traces.listed.entries.get(state.id(node))
 }
 
 /// Returns the causes for which a leftover or its copy survives the run. They decide what stays with it. There are none if
 /// nothing is left of it, or if it must retain nothing else, like a validation record.
-fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
+fn causes(state: &IndexedRun<'_>, node: usize) -> Vec<Cause> {
     let listed = &state.record.traces.listed;
     let Some(row) = state.row(node) else { return Vec::new() };
     if listed.deferred.contains(state.id(node)) {
@@ -219,7 +143,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
 
 /// Returns the leftovers that stay directly with a survivor, each with the cause that it gets from the survivor.
 pub(crate) fn staying_with(
-    state: &PlanState<'_>,
+    state: &IndexedRun<'_>,
     survivor: Survivor,
     by_id: &HashMap<&str, usize>,
 ) -> Vec<(usize, Option<Cause>)> {
@@ -246,7 +170,7 @@ pub(crate) fn staying_with(
     };
     // A cluster without instances serves no one, whatever it stays for.
     staying.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
-    staying.extend(super::key_uses::needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
+    staying.extend(needed_aliases(state, node).into_iter().map(|alias| (alias, None)));
     // A part that Ebb cannot delete by itself does not retain the resource that it belongs to, because AWS deletes it with that.
     let (id, listed) = (state.id(node), &state.record.traces.listed);
     let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
@@ -256,10 +180,10 @@ pub(crate) fn staying_with(
 }
 
 /// Retains each leftover that a staying leftover, snapshot or backup needs, directly or through others.
-pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
+pub(crate) fn retain_needed_leftovers(state: &mut IndexedRun<'_>) {
     let all = 0..state.graph.nodes().len();
     let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
-    let survivors = |state: &PlanState<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });
+    let survivors = |state: &IndexedRun<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });
     let (mut seen, mut next) = (BTreeSet::new(), Vec::from_iter(all.flat_map(|node| survivors(state, node))));
     while let Some(survivor) = next.pop() {
         if !seen.insert(survivor) {
@@ -280,7 +204,7 @@ pub(crate) fn retain_needed_leftovers(state: &mut PlanState<'_>) {
 
 /// Retains `node` because the leftover `with` or its copy needs it. If Ebb has failed to delete `with`, then `node` is blocked
 /// instead, so that the run does not look complete.
-fn retain(state: &mut PlanState<'_>, node: usize, with: usize) {
+fn retain(state: &mut IndexedRun<'_>, node: usize, with: usize) {
     let name =
         entry(state, with).map_or(state.id(with), |entry| if entry.is_begun_create() { &entry.id } else { &entry.physical_id });
     let (status, code, why) = match state.status(with) {
@@ -296,7 +220,7 @@ fn retain(state: &mut PlanState<'_>, node: usize, with: usize) {
 
 /// Leaves what `MaxResources` has no room for to the next run. That comes after all checks, because any leftover may turn out to
 /// retain others. The graph's order makes sure that nothing goes before what needs it.
-fn defer_the_rest(state: &mut PlanState<'_>) {
+fn defer_the_rest(state: &mut IndexedRun<'_>) {
     let Some(most) = state.record.traces.listed.most else { return };
     if state.with_status(Status::Waiting).any(|(_, row)| row.check.result != Some(Preflight::Clear)) {
         return;
@@ -317,8 +241,8 @@ fn defer_the_rest(state: &mut PlanState<'_>) {
 
 /// Returns the leftovers that the run with this first record would delete, as far as the bucket tells. AWS can refuse more.
 pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
-    let mut state = PlanState::new(&mut record, &mut resources, graph, &critical_path);
+    let mut resources = std::mem::take(&mut record.resources);
+    let mut state = IndexedRun::new(&mut record, &mut resources, graph);
     settle_guarded(&mut state);
     retain_needed_leftovers(&mut state);
     state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()

@@ -2,13 +2,13 @@
 
 use ebb_model::{Caution, Code};
 
-use super::plan_state::PlanState;
+use crate::retention::indexed_run::IndexedRun;
 use crate::stored::record::WhyLogsStay;
 use crate::{ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// Retains two kinds of remnants if their provider skips them: cdkd's stack for `cfn-signal`, and a create request that Cloud
 /// Control has forgotten. Like cdkd, Ebb warns, and still deletes the state. Returns whether the node is such a remnant.
-pub(crate) fn retain_skipped_remnant(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
+pub(crate) fn retain_skipped_remnant(state: &mut IndexedRun<'_>, node: usize, result: &TaskResult) -> bool {
     let resource_type = state.graph.nodes()[node].row.resource_type.as_str();
     if result.outcome != TaskOutcome::Skipped
         || ![ebb_catalog::SIGNAL_RECEIVER, ebb_catalog::PENDING_CREATE].contains(&resource_type)
@@ -24,7 +24,7 @@ pub(crate) fn retain_skipped_remnant(state: &mut PlanState<'_>, node: usize, res
 
 /// Retains a resource whose record has the reason already. For example, AWS deletes the version of a function with the function,
 /// in spite of its policy `Retain`. So the version is retained only once it is clear that the function stays.
-pub(crate) fn retain_as_noted(state: &mut PlanState<'_>, node: usize) {
+pub(crate) fn retain_as_noted(state: &mut IndexedRun<'_>, node: usize) {
     let Some(ResourceRecord { reason, message, .. }) = state.row(node).cloned() else { return };
     state.settle(node, Status::Retained, reason.unwrap_or(Code::Retained.into()), message.unwrap_or_default());
 }

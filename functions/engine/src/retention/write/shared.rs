@@ -14,63 +14,45 @@ use std::collections::BTreeMap;
 use ebb_model::cdkd::bucket_folder::DEPLOYMENT;
 use ebb_model::{Code, text};
 
-use super::plan_state::PlanState;
-use crate::critical_path::CriticalPath;
-use crate::needs::{Cause, Ending, HowItStays, Links, NeededSurvivor, Survivor, retain_with, walk};
+use super::along::{Ending, retain_with};
+use crate::needs::{Cause, HowItStays, Survivor, walk};
 use crate::neighbours::Neighbour;
+use crate::retention::indexed_run::IndexedRun;
 use crate::stored::record::{Shared, SharedStage};
-use crate::{Graph, ResourceRecord, RunRecord, Status};
+use crate::{ResourceRecord, Status};
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
 /// begun does not change.
-pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath, found: &BTreeMap<String, Neighbour>) {
-    if found.is_empty() && record.resources.values().all(|resource| resource.stay.shared.is_none()) {
+pub(crate) fn share(state: &mut IndexedRun<'_>, found: &BTreeMap<String, Neighbour>) {
+    if found.is_empty() && state.rows().all(|(_, row)| row.stay.shared.is_none()) {
         return;
     }
-    let mut resources = std::mem::take(&mut record.resources);
-    let mut state = PlanState::new(record, &mut resources, graph, critical_path);
-    for &node in graph.by_id() {
-        let neighbour = found.get(state.id(node));
-        update(&mut state, node, neighbour);
+    for &node in state.graph.by_id() {
+        update(state, node, found.get(state.id(node)));
     }
-    let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
-    let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
+    let recorded = Vec::from_iter(state.graph.by_id().iter().copied().filter(|&node| found.contains_key(state.id(node))));
+    let (shared, mut retained): (Vec<usize>, Vec<usize>) = recorded.into_iter().partition(|&node| state.is_shared(node));
     // A resource that is retained for another cause is not handed over. But the other stack uses it, so what it needs stays, too.
-    let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.stay.shared.is_none());
-    let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
+    retained.retain(|&node| state.is_retained(node));
     for &node in &retained {
-        let is_recorded_twice = found.contains_key(state.id(node));
         if let Some(row) = state.row_mut(node) {
-            row.stay.is_recorded_twice |= is_recorded_twice;
+            row.stay.is_recorded_twice = true;
         }
     }
-    shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
-    record.resources = resources;
-    let links = Links::from_graph(graph, &record.run.region);
+    shared.iter().for_each(|&whole| hand_over_parts(state, whole));
     let causes = shared.into_iter().map(|node| (node, Cause::Shared));
     for (node, cause) in causes.chain(retained.into_iter().map(|node| (node, Cause::Neighbour))) {
-        let Some(Neighbour { name, is_certain }) = found.get(&graph.nodes()[node].id) else { continue };
+        let Neighbour { name, is_certain } = &found[state.id(node)];
         let (cause, ending, why) = match is_certain {
             true => (cause, Ending::NEEDED, format!("{name} records it, too")),
             false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
         };
-        retain_with(&links, record, NeededSurvivor { survivor: Survivor { node, cause }, why: &why }, ending);
+        retain_with(state, Survivor { node, cause }, &why, ending);
     }
-}
-
-/// Settles the shared resources of a dry run. Like a teardown, it does so after all other causes, which may have retained what
-/// these resources use.
-pub(crate) fn foresee_in(record: &mut RunRecord, graph: &Graph) {
-    if record.resources.values().all(|resource| resource.stay.shared.is_none()) {
-        return;
-    }
-    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), CriticalPath::from_graph(graph));
-    foresee(&mut PlanState::new(record, &mut resources, graph, &critical_path));
-    record.resources = resources;
 }
 
 /// Settles the shared resources as the end of the run would, if the neighbours stay as they are.
-pub(crate) fn foresee(state: &mut PlanState<'_>) {
+pub(crate) fn foresee(state: &mut IndexedRun<'_>) {
     for &node in state.graph.by_id() {
         let Some(shared) = state.row(node).and_then(|row| row.stay.shared.as_ref()) else { continue };
         let name = shared.with.clone();
@@ -81,14 +63,9 @@ pub(crate) fn foresee(state: &mut PlanState<'_>) {
     }
 }
 
-/// Says whether a neighbour records the resource, as far as is known.
-pub(crate) fn is_shared(state: &PlanState<'_>, node: usize) -> bool {
-    state.row(node).is_some_and(|resource| resource.stay.shared.is_some())
-}
-
 /// Notes which `neighbour` records the resource, if any, and settles the resource if that is already possible. A resource whose
 /// delete has begun does not change.
-fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>) {
+fn update(state: &mut IndexedRun<'_>, node: usize, neighbour: Option<&Neighbour>) {
     let has_not_begun = |resource: &&mut ResourceRecord| resource.status == Status::Waiting || resource.check.is_in_flight;
     let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
     let stage = resource.stay.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
@@ -113,10 +90,10 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
 /// Retains a resource that a neighbour still records after this stack has given it up. Usually its row leaves this state. But if
 /// it uses other resources of this stack, or has parts that only this stack records, its row stays, so that the next run knows
 /// why those must stay, too.
-fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
+fn decide(state: &mut IndexedRun<'_>, node: usize, neighbour: &str) {
     let used = staying(state, node, HowItStays::Held);
     let reason = format!("{neighbour} records it, too");
-    let has_parts = staying(state, node, HowItStays::Retained).into_iter().any(|part| !is_shared(state, part));
+    let has_parts = staying(state, node, HowItStays::Retained).into_iter().any(|part| !state.is_shared(part));
     if used.is_empty() && !has_parts {
         return leave(state, node, reason);
     }
@@ -130,7 +107,7 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
 }
 
 /// Leaves the resource in AWS and removes its record from this state.
-fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
+fn leave(state: &mut IndexedRun<'_>, node: usize, reason: String) {
     state.settle(node, Status::Retained, Code::Shared, reason);
     if let Some(shared) = state.row_mut(node).and_then(|resource| resource.stay.shared.as_mut()) {
         shared.stage = SharedStage::Left;
@@ -138,7 +115,7 @@ fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
 }
 
 /// Leaves the policies and notifications of a shared resource to the other stack, too.
-fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
+fn hand_over_parts(state: &mut IndexedRun<'_>, whole: usize) {
     let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.stay.shared.as_ref());
     let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let whole_id = text::display(state.id(whole));
@@ -156,7 +133,7 @@ fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
 }
 
 /// Returns the resources that stay with the shared resource `node` in the way that `effect` says.
-fn staying(state: &PlanState<'_>, node: usize, effect: HowItStays) -> Vec<usize> {
+fn staying(state: &IndexedRun<'_>, node: usize, effect: HowItStays) -> Vec<usize> {
     let stays = walk(&state.links, &[Survivor { node, cause: Cause::Shared }], effect, |_| true);
     stays.into_iter().map(|stay| stay.node).collect()
 }
