@@ -5,8 +5,8 @@ use ebb_engine::plan::EffectKind;
 use ebb_engine::stored::record::Counts;
 use ebb_engine::sweep::excluded::is_meant_to_stay;
 use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
-use ebb_model::request::{NameInSweep, is_of_leftovers};
-use ebb_model::{ExecutionArn, Refusal, Request, RunResult};
+use ebb_model::request::NameInSweep;
+use ebb_model::{ExecutionArn, Refusal, Request, RunResult, Scope};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -52,7 +52,7 @@ impl Outcome {
         match (plan.guarded.is_empty(), plan.left.is_empty()) {
             (false, _) if !request.options.skip_guarded => Outcome::Refused,
             (false, _) | (_, false) => Outcome::Partial,
-            _ if !request.is_of_leftovers() => Outcome::Deleted,
+            _ if request.scope() == Scope::Stack => Outcome::Deleted,
             _ if output.counts.is_some_and(|counts| counts.retained + gone == plan.resources) => Outcome::NoLeftoverDeleted,
             _ => Outcome::LeftoversDeleted,
         }
@@ -95,7 +95,7 @@ impl Outcome {
             _ if output.over_max_stacks.is_some() => Outcome::Refused,
             RunResult::DryRun if output.left() + counts.problems + output.unreadable > 0 => Outcome::Partial,
             RunResult::DryRun if counts.planned == 0 => Outcome::NothingToDelete,
-            RunResult::DryRun if is_of_leftovers(request) => Outcome::LeftoversDeleted,
+            RunResult::DryRun if Scope::from_input(request) == Scope::Leftovers => Outcome::LeftoversDeleted,
             RunResult::NothingToDo if counts.spared > 0 => Outcome::StaysOnPurpose,
             result => Outcome::from_result(result, None, false),
         }
@@ -111,12 +111,8 @@ impl Outcome {
             (StackEnd::NoResult(NoResult::ResultUnknown), _) => Outcome::Unknown,
             (StackEnd::Teardown(RunResult::DryRun), Some(Outlook::Refused)) => Outcome::Refused,
             (StackEnd::Teardown(RunResult::DryRun), _) if !stack.is_done() => Outcome::Partial,
-            (StackEnd::Teardown(RunResult::DryRun), _) if is_of_leftovers(request) => {
-                if stack.plan.forecast.resources == 0 {
-                    Outcome::NoLeftoverDeleted
-                } else {
-                    Outcome::LeftoversDeleted
-                }
+            (StackEnd::Teardown(RunResult::DryRun), _) if Scope::from_input(request) == Scope::Leftovers => {
+                if stack.plan.forecast.resources == 0 { Outcome::NoLeftoverDeleted } else { Outcome::LeftoversDeleted }
             }
             (StackEnd::Teardown(_), _) if stack.is_unchanged => Outcome::NoLeftoverDeleted,
             (StackEnd::Teardown(result), _) => Outcome::from_result(result, stack.refusal, true),

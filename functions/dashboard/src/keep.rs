@@ -3,7 +3,6 @@
 use ebb_api::keeps::Keeping;
 use ebb_api::list::Next;
 use ebb_engine::keeps::Kept;
-use ebb_engine::sweep::leftovers;
 use ebb_model::Arn;
 use ebb_render::command;
 use ebb_render::command::Ebb;
@@ -91,7 +90,7 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
     };
     let sweep =
         sweeps.into_iter().find(|sweep| sweep.stacks.iter().any(|row| row.stack == stack.stack && row.region == stack.region))?;
-    let what = format!("{}{}", leftovers::words_before_count(&sweep.sweep.options), stack.stack);
+    let what = format!("{}{}", sweep.sweep.options.scope().before_stack(), stack.stack);
     warning_despite_keep(&Next::Announced { sweep: sweep.name, at: sweep.until }, &what, &|at| widget.when(at))
 }
 

@@ -11,7 +11,7 @@ use ebb_model::aws::links;
 use ebb_model::cause::reason::WayOut;
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
-use ebb_model::{Code, Request, RequestOption};
+use ebb_model::{Code, Request, RequestOption, Scope};
 use ebb_render::command::{Ebb, markup};
 use ebb_render::plan::page as effects_page;
 use ebb_render::view::ResultView;
@@ -120,7 +120,7 @@ struct Form<'a> {
 /// The plan, with the form that starts the teardown.
 async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let (stack, output, view) = (&dry_run.request.stack, &dry_run.output, &dry_run.view);
-    let is_of_leftovers = dry_run.request.options.is_of_leftovers();
+    let is_of_leftovers = dry_run.request.options.scope() == Scope::Leftovers;
     let (Some(plan), RunResult::DryRun) = (&output.plan, output.result) else {
         return Ok(html! {
             h2 { @if is_of_leftovers { "The leftovers of " (stack) " cannot be deleted now" } @else { (stack) " cannot be torn down now" } }
@@ -346,7 +346,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     // A second press of the button starts nothing, because the name is the same.
     let execution = deps.machines.start_teardown(&format!("{DASHBOARD_PREFIX}{name}"), &teardown).await?;
     tracing::info!(stack = %request.stack, execution, "teardown started");
-    let part = if request.options.is_of_leftovers() { "the leftovers of " } else { "" };
+    let part = request.options.scope().before_stack();
     Ok(html! {
         (widget.message(Tone::Good, &format!("the teardown of {part}{} has started. Close this window to watch it in the dashboard", request.stack)))
         @if let Some(link) = links::execution(&execution) { p { a href=(link) target="_blank" { "Execution" } } }

@@ -6,7 +6,7 @@ use ebb_engine::leftovers::Lives;
 use ebb_engine::migrate;
 use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, are_known, refuse_inherited_confirmation, resolve};
-use ebb_model::{Bucket, ResourceId, Result, Run};
+use ebb_model::{Bucket, ResourceId, Result, Run, Scope};
 
 use crate::cdkd::state_file::tree;
 use crate::leftovers::saved_rows;
@@ -17,7 +17,7 @@ const MAX_RECORDS: usize = 50;
 
 /// The run with exact IDs in place of names.
 pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
         let candidates = candidates_in_list(bucket, run, &list).await?;
         if !are_known(run, &candidates) {
@@ -59,7 +59,7 @@ async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Possib
     let mut accepted = BTreeSet::new();
     for key in record_keys(bucket, run).await? {
         let record = bucket.get(&key).await?.and_then(|object| migrate::run_record(&object.body).ok());
-        let Some(record) = record.filter(|record| !record.run.dry_run && !record.run.is_of_leftovers()) else {
+        let Some(record) = record.filter(|record| !record.run.dry_run && record.run.scope() == Scope::Stack) else {
             continue;
         };
         // This run has deleted the stack, so it and all before it had the resources of another deployment.

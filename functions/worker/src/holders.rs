@@ -10,7 +10,7 @@ use ebb_engine::migrate;
 use ebb_engine::stored::list::List;
 use ebb_engine::stored::mark::{Holder, HolderKind};
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
+use ebb_model::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, Scope, StackKey};
 use ebb_providers::with_fence;
 use ebb_store::leftovers::saved_rows;
 use ebb_store::{leftovers, marks};
@@ -43,7 +43,7 @@ impl Holders<'_> {
 
     /// Adds the choices in these marks that are older than the resource which has the name of `row` now.
     pub(crate) async fn add_older_choices(&self, gone: &mut Gone, paths: &[String], row: &Row) {
-        if self.ctx.run.is_of_leftovers() {
+        if self.ctx.run.scope() == Scope::Leftovers {
             return;
         }
         let Some(row) = row.to_date() else { return };

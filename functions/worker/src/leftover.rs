@@ -12,7 +12,7 @@ use ebb_engine::stored::list::{Entry, List};
 use ebb_engine::{Guardrails, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Proof, Schemas};
 use ebb_model::{
-    Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, ResourceId, Row, Run, RunError,
+    Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, ResourceId, Row, Run, RunError, Scope,
 };
 use ebb_providers::with_fence;
 use ebb_store::leftovers;
@@ -235,7 +235,7 @@ impl Check<'_> {
 /// Says whether CloudFormation is known to have a leftover that stays anyway. If CloudFormation lets it go later, its entry must
 /// not count as old. No stack can have a copy.
 pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
-    ctx.run.is_of_leftovers()
+    ctx.run.scope() == Scope::Leftovers
         && !ebb_catalog::copies::is_copy(&resource.resource_type)
         && with_fence(Arc::new(ReadOnly), provider.standing(resource, ctx)).await.is_ok_and(|found| found.is_in_cloudformation)
 }

@@ -12,7 +12,7 @@ use ebb_model::cause::reason::may_empty_foreign_bucket;
 use ebb_model::provider::blockers::Action;
 use ebb_model::provider::denial;
 use ebb_model::provider::standing::Tags;
-use ebb_model::{CallbackContext, Code, Context, DeleteError, ErrorKind, Preflight, Provider, RequestOption, Resource};
+use ebb_model::{CallbackContext, Code, Context, DeleteError, ErrorKind, Preflight, Provider, RequestOption, Resource, Scope};
 
 use crate::outcome::{after, preflight_result};
 
@@ -76,7 +76,7 @@ pub(crate) async fn check(
         Some(emptied) if emptied.is_under_way(ctx.callback_context) => None,
         Some(emptied) => check_emptied(emptied, provider, resource, ctx, guardrails).await,
         // The check of a leftover has read its tags already.
-        None if is_preflight && is_data(&resource.resource_type) && !ctx.run.is_of_leftovers() => {
+        None if is_preflight && is_data(&resource.resource_type) && ctx.run.scope() == Scope::Stack => {
             check_data(provider, resource, ctx, guardrails).await
         }
         None => None,

@@ -4,7 +4,7 @@
 use ebb_engine::stored::record::LogGroup;
 use ebb_engine::{Fate, RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Schemas, is_journal_id};
-use ebb_model::{Bucket, Code, Resource, Result, Row, Run, RunError, StackKey};
+use ebb_model::{Bucket, Code, Resource, Result, Row, Run, RunError, Scope, StackKey};
 use ebb_store::cdkd::state_file::StateFile;
 use ebb_store::cdkd::{journal, state_file};
 
@@ -24,7 +24,7 @@ pub(crate) async fn read(
     if let TaskMode::CheckRetained(RetainedCheck { probe: Some(probe), .. }) = &task.mode {
         return Ok(probe.row(logical_id, &task.resource_type));
     }
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return match LogGroup::row(run, logical_id) {
             Some(log_group) => Ok(log_group),
             None => crate::leftover::read(blank, bucket, logical_id, task, run, schemas).await,

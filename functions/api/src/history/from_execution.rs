@@ -6,7 +6,7 @@ use ebb_engine::sweep::summary::{StackReport, SweepOutput};
 use ebb_engine::sweep::{Location, Sweep, SweepRequest};
 use ebb_engine::{Guardrails, migrate};
 use ebb_model::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
-use ebb_model::{Execution, ExecutionArn, Request, account_of_role, is_account, is_region, is_stack_name, run_id, text};
+use ebb_model::{Execution, ExecutionArn, Request, Scope, account_of_role, is_account, is_region, is_stack_name, run_id, text};
 use serde_json::Value;
 
 use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, SweepEntry};
@@ -25,7 +25,7 @@ impl HistoryRun {
             run_id: run_id(arn, execution.started_at),
             execution: arn.to_owned(),
             dry_run: teardown.dry_run,
-            only_leftovers: teardown.is_of_leftovers(),
+            only_leftovers: teardown.scope() == Scope::Leftovers,
             started_by: started_by(parts.name, &input, request),
             started_at: execution.started_at,
             summary: "running".to_owned(),

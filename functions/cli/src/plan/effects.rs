@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ebb_engine::plan::{Affected, EffectGroup, EffectKind};
 use ebb_model::request::{label, short_id};
 use ebb_model::text::count;
-use ebb_model::{RequestOption, text};
+use ebb_model::{RequestOption, Scope, text};
 use ebb_render::view::said;
 
 use super::StackPlan;
@@ -199,7 +199,7 @@ impl StackEffect<'_> {
     /// they are often all that a run for leftovers is about.
     fn only_counts(self, affected: &Affected, detail: Detail) -> bool {
         let kind = self.group.kind;
-        let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.is_of_leftovers;
+        let is_asked_for = detail.is_whole() || detail == Detail::OneStack && self.plan.scope == Scope::Leftovers;
         !is_asked_for && matches!(Part::for_effect(kind), Part::Stays | Part::Lost) && is_log_group(kind, affected)
     }
 

@@ -24,7 +24,7 @@ use crate::{problems, table};
 
 /// Prints the whole plan of one stack.
 pub(crate) fn print_one(plan: &StackPlan, screen: &Screen) {
-    let part = if plan.is_of_leftovers { "the leftovers of " } else { "" };
+    let part = plan.scope.before_stack();
     let plans = std::slice::from_ref(plan);
     let detail = if screen.is_verbose { Detail::All } else { Detail::OneStack };
     screen.title(&format!("Plan for {part}{}", plan.label), &place(plans));

@@ -9,7 +9,7 @@ use ebb_model::cause::warning::WarningKind;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
-use ebb_model::text;
+use ebb_model::{Scope, text};
 use ebb_render::view::{Places, ResultView};
 
 #[derive(Clone, Default)]
@@ -19,7 +19,7 @@ pub(crate) struct StackPlan {
     pub(crate) label: String,
     pub(crate) region: String,
     pub(crate) account: String,
-    pub(crate) is_of_leftovers: bool,
+    pub(crate) scope: Scope,
     /// Empty if the command could not read the record of the dry run.
     pub(crate) resources: Vec<ResourceProgress>,
     /// Whether an overview counts one of its resources for an earlier stack, which records that, too.

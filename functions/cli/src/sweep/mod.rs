@@ -77,7 +77,7 @@ pub(crate) async fn sweep(args: &SweepArgs, global: &Global, screen: &Screen) ->
         confirm::bind(&mut input.request, &output)?;
         crate::plan::print_of_sweep(&plans, screen);
         let stacks = count(to_delete, "stack");
-        let part = ebb_engine::sweep::leftovers::words_before_count(&show::options(&input.request));
+        let part = show::options(&input.request).scope().before_stack();
         screen.confirm(&format!("tear down {part}{stacks}"), &stacks).await?;
         screen.line("");
     } else {

@@ -25,7 +25,7 @@ pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
 
 /// Prints the announced stacks, the end of the notice, and how to keep a stack or stop the sweep.
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
-    let part = ebb_engine::sweep::leftovers::words_before_count(&show::options(&execution.request));
+    let part = show::options(&execution.request).scope().before_stack();
     let heading = format!("It announces {part}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
     let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {
         (Some(words), _) => Status::new(text::display(words)),

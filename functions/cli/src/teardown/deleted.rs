@@ -5,7 +5,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Tally;
 use ebb_model::text::count;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, Request};
+use ebb_model::{Millis, Request, Scope};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::ResultView;
 
@@ -72,7 +72,7 @@ pub(crate) fn print_what_stays(all: &[Deleted], named: usize, global: &Global, s
     }
     let names: Vec<&str> = leaving.iter().map(|one| one.view.name.as_str()).collect();
     let command = first.ebb.write_at(Verb::Leftovers.with_name(&pattern(&names)), &first.request);
-    print_tally(&tally, all.len() == named || first.request.is_of_leftovers(), screen);
+    print_tally(&tally, all.len() == named || first.request.scope() == Scope::Leftovers, screen);
     if tally.is_empty() {
         screen.gap();
         screen.text("", "An earlier teardown has listed leftovers.");

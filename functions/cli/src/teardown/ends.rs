@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 
 use ebb_api::outcome::Outcome;
 use ebb_model::text::count;
-use ebb_model::{Millis, Request};
+use ebb_model::{Millis, Request, Scope};
 use ebb_render::advice::Occasion;
 
 use super::deleted::{self, Deleted};
@@ -80,7 +80,7 @@ impl<'a> Ends<'a> {
         let Steps { route, screen, has_started, .. } = self.steps;
         let voice = match self.entries.len() {
             _ if ready.is_silent => Voice::Silent,
-            1 if ready.request.plan.is_none() && !ready.request.is_of_leftovers() => Voice::WithPlan,
+            1 if ready.request.plan.is_none() && ready.request.scope() == Scope::Stack => Voice::WithPlan,
             1 => Voice::Alone,
             _ => Voice::AmongOthers,
         };

@@ -124,7 +124,7 @@ const SWEEP_OPTIONS: [RequestOption; 7] = [
 /// Returns the error for a pattern in place of a stack, with the command for the dry run of a sweep. The advice repeats all that
 /// narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
 fn refuse_pattern(pattern: &str, request: &Request, at: &PlaceFlags, global: &Global) -> Error {
-    let part = if request.is_of_leftovers() { "the leftovers of " } else { "" };
+    let part = request.scope().before_stack();
     let error = Error::invalid("STACK is one name, not a pattern");
     // From another account, there is no sweep.
     if global.app_account.is_some() {

@@ -20,7 +20,7 @@ use std::cell::RefCell;
 use drive::{Done, drive};
 use ebb_engine::stack_order::group::{Group, Start};
 use ebb_model::cause::warning::Warning;
-use ebb_model::{Request, RunResult, WarningKind};
+use ebb_model::{Request, RunResult, Scope, WarningKind};
 use ends::Ends;
 pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Route, Wait};
@@ -109,7 +109,7 @@ async fn requests(stacks: &[String], flags: &TeardownFlags, global: &Global) -> 
 
 /// Whether there are stacks to put in order. Leftovers import nothing from each other.
 fn are_several(requests: &[Request]) -> bool {
-    requests.len() > 1 && !requests.iter().any(Request::is_of_leftovers)
+    requests.len() > 1 && requests.iter().all(|request| request.scope() == Scope::Stack)
 }
 
 /// Makes the first dry runs, refuses slips in the arguments, and returns the stacks in their order. `None` for one stack, for

@@ -6,7 +6,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::plan::EffectGroup;
 use ebb_model::request::json::set;
 use ebb_model::text::sentence;
-use ebb_model::{Request, RunResult, StackRef};
+use ebb_model::{Request, RunResult, Scope, StackRef};
 use serde_json::{Value, json};
 
 use super::progress::{TeardownDisplay, Voice};
@@ -166,10 +166,10 @@ impl Plan {
         let RunOutput { region, plan, .. } = self.ended.output.clone();
         let id = plan.as_ref().and_then(|plan| plan.id.as_deref());
         let last_modified = plan.as_ref().and_then(|plan| plan.last_modified);
-        if region.is_none() || id.is_none() || last_modified.is_none() && !request.is_of_leftovers() {
+        if region.is_none() || id.is_none() || last_modified.is_none() && request.scope() == Scope::Stack {
             return Err(Error::new("nothing was changed, because the plan does not say which state it is for: try again"));
         }
-        let expected_last_modified = if request.is_of_leftovers() { None } else { last_modified };
+        let expected_last_modified = if request.scope() == Scope::Leftovers { None } else { last_modified };
         Ok(Request { region, plan: id.map(str::to_owned), expected_last_modified, ..request.clone() })
     }
 }
@@ -206,7 +206,7 @@ async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> 
 /// Prints that the execution has started, and how to follow and stop it if the command does not wait.
 fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     let what = match execution.machine {
-        Machine::Teardown if execution.teardown_request().is_of_leftovers() => {
+        Machine::Teardown if execution.teardown_request().scope() == Scope::Leftovers => {
             format!("to delete the leftovers of {}", execution.subject())
         }
         _ => execution.title(),

@@ -3,7 +3,7 @@
 use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
 use ebb_model::cdkd::state::note_of_unknown_fields;
-use ebb_model::{Request, RunResult, text};
+use ebb_model::{Request, RunResult, Scope, text};
 use ebb_render::advice::{End, Occasion, Situation, advise, waiting_for_lock};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::{ResultView, TeardownEnd};
@@ -26,7 +26,7 @@ pub(crate) fn stack_plan(plan: &Plan, request: &Request, global: &Global) -> Opt
     }
     let mut known = StackPlan::from_output(output, view(&plan.ended, request, global));
 
-    known.is_of_leftovers = request.is_of_leftovers();
+    known.scope = request.scope();
     known.confirms = !request.confirm_resources.is_empty();
     Some(known.with_record(&plan.resources, &plan.effects))
 }
@@ -46,12 +46,12 @@ pub(crate) fn plan(plan: &Plan, request: &Request, global: &Global, screen: &Scr
     }
     let output = &plan.ended.output;
     let ebb = in_terminal(&plan.ended, request, global);
-    if known.is_of_leftovers && !screen.is_verbose && !known.resources.is_empty() {
+    if known.scope == Scope::Leftovers && !screen.is_verbose && !known.resources.is_empty() {
         return crate::plan::leftovers::print(&known, &waiting_for_lock(request, output), &ebb, screen);
     }
     crate::plan::print_one(&known, screen);
     // From another account, there is no list of leftovers.
-    if screen.is_verbose && !known.is_of_leftovers && known.retains() > 0 && global.app_account.is_none() {
+    if screen.is_verbose && known.scope == Scope::Stack && known.retains() > 0 && global.app_account.is_none() {
         screen.command(
             "To list later what has stayed in AWS",
             &ebb.write_at(Verb::Leftovers.with_name(known.stack.as_str()), request),

@@ -9,7 +9,7 @@ use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::cause::warning::WarningKind;
 use ebb_model::text::count;
-use ebb_model::{Refusal, Request, RunResult};
+use ebb_model::{Refusal, Request, RunResult, Scope};
 
 use super::route::{Plan, Route, Wait};
 use super::show;
@@ -119,7 +119,7 @@ impl Steps<'_> {
     pub(super) fn has_nothing_to_start(&self, ended: &Ended, request: &Request) -> bool {
         // After `ebb plan`, a program may follow the first of `nextInputs` whatever the plan says.
         let is_for_person = self.mode == Mode::Ask || self.mode == Mode::OnlyPlan && !self.screen.is_json;
-        is_for_person && request.is_of_leftovers() && ended.is(RunResult::DryRun) && deletes_nothing(ended)
+        is_for_person && request.scope() == Scope::Leftovers && ended.is(RunResult::DryRun) && deletes_nothing(ended)
     }
 
     /// Makes the `plan` unless there is one, shows it, and asks.
@@ -146,7 +146,7 @@ impl Steps<'_> {
     /// Says whether the teardown can show its own plan. A command that does not wait for it would show none. The plan of leftovers
     /// also chooses among them, and the plans of several stacks give their order.
     fn can_show_own_plan(&self, request: &Request) -> bool {
-        self.wait == Wait::UntilEnded && !self.has_several && !request.is_of_leftovers()
+        self.wait == Wait::UntilEnded && !self.has_several && request.scope() == Scope::Stack
     }
 
     /// Returns the request with its region, if its teardown needs no dry run. With `--yes`, no one reads a plan before the deletes.
@@ -185,7 +185,7 @@ impl Steps<'_> {
             ended.output.exit_code = foreseen(&ended, request);
             return Ok(Prepared::Ended(ended.into()));
         }
-        if !is_silent && request.is_of_leftovers() {
+        if !is_silent && request.scope() == Scope::Leftovers {
             show::choices(&plan.ended, request, self.global, self.screen);
         }
         Ok(Prepared::Ready(Ready { request: plan.bind(request)?, is_silent }.into()))
@@ -208,7 +208,7 @@ impl Steps<'_> {
             return Ok(());
         }
         let stack = request.stack.as_str();
-        let purpose = if request.is_of_leftovers() { "continue".to_owned() } else { format!("tear down {stack}") };
+        let purpose = if request.scope() == Scope::Leftovers { "continue".to_owned() } else { format!("tear down {stack}") };
         let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
         self.screen.confirm_or_change(unchanged, &purpose, stack).await
     }

@@ -3,8 +3,8 @@
 
 use ebb_engine::sweep::by_age::how_to_stay;
 use ebb_engine::sweep::leftovers::choice_in_words;
-use ebb_engine::sweep::{Chosen, Sweep, leftovers};
-use ebb_model::ExecutionArn;
+use ebb_engine::sweep::{Chosen, Sweep};
+use ebb_model::{ExecutionArn, Scope};
 use ebb_render::actions::{RunToStop, accounts_in_words};
 use ebb_render::command::{Ebb, Verb};
 use ebb_service::sweep::announced::Announcement;
@@ -28,7 +28,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
             p.small.soft {
                 @if let Some(until) = until { "In " (roughly(until - widget.now)) ", by" } @else { "By" }
                 " the sweep " (sweep.name) ", in " (accounts_in_words(&run.accounts)) ". "
-                @if sweep.is_of_leftovers() { "What you save in time stays." }
+                @if sweep.scope() == Scope::Leftovers { "What you save in time stays." }
                 @else if until.is_some() { (how_to_stay(sweep.counts_pushes())) }
             }
             @if has_others && !stacks.is_empty() { p.small { "Of the stacks in this dashboard:" } }
@@ -55,8 +55,7 @@ pub(super) fn card(sweep: &Sweep, chosen: Option<&Announcement>, has_others: boo
 /// Says how many stacks the sweep deletes, and when. `until` is the end of its notice, while that lasts.
 fn title(sweep: &Sweep, stacks: Option<usize>, until: Option<String>) -> String {
     let what =
-        [leftovers::words_before_count(&sweep.options), &stacks.map_or_else(|| "stacks".to_owned(), |n| count(n, "stack"))]
-            .concat();
+        [sweep.options.scope().before_stack(), &stacks.map_or_else(|| "stacks".to_owned(), |n| count(n, "stack"))].concat();
     let title = match until {
         _ if stacks == Some(0) => "nothing is left to delete".to_owned(),
         Some(until) => format!("{what} will be deleted {until}"),

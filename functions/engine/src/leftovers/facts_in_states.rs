@@ -8,7 +8,7 @@ use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::state::{Proof, bare_row};
 use ebb_model::provider::snapshot;
-use ebb_model::{Code, Millis, ProvisionedBy, Row, is_masked, text};
+use ebb_model::{Code, Millis, ProvisionedBy, Row, Scope, is_masked, text};
 use serde_json::Map;
 
 use super::parts::wholes;
@@ -20,7 +20,7 @@ use crate::{Fate, Graph, Node, RunRecord};
 /// Notes the facts of each retained resource, and of each that can leave a snapshot or backups. A neighbour can retain more
 /// during the run, so each look at the neighbours calls this again.
 pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
-    if record.run.dry_run || record.run.is_of_leftovers() {
+    if record.run.dry_run || record.run.scope() == Scope::Leftovers {
         return;
     }
     let (nodes, region) = (graph.nodes(), &record.run.region);

@@ -6,7 +6,7 @@ use ebb_catalog::{Method, copies, is_kms_key};
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
-use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, text};
+use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, Scope, text};
 use serde_json::{Map, Value, json};
 
 use super::Lives;
@@ -24,7 +24,7 @@ pub(crate) const ONLY_IF_CONFIRMED: &str = "Ebb never deletes it, unless confirm
 
 /// Tells a person how long AWS waits before it deletes a key of this run.
 pub(crate) fn waiting_period(run: &Run) -> String {
-    if run.is_of_leftovers() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
+    if run.scope() == Scope::Leftovers { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
 }
 
 /// Returns how many days AWS waits before it deletes a key with this record. `None` for any other resource.

@@ -11,7 +11,7 @@ use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::provider::progress::FinalSnapshot;
 use ebb_model::time::duration::DAY;
-use ebb_model::{Code, Preflight, text};
+use ebb_model::{Code, Preflight, Scope, text};
 
 use super::link::{resource_link, snapshot_link};
 use super::notes::UseChange;
@@ -52,7 +52,7 @@ impl Update {
         if run.dry_run {
             return Update::default();
         }
-        if run.is_of_leftovers() {
+        if run.scope() == Scope::Leftovers {
             return Update::after_run_for_leftovers(record);
         }
         let resource_entries = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);

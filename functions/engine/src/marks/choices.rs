@@ -6,7 +6,7 @@
 
 use ebb_catalog::parts::is_store;
 use ebb_model::id::nesting;
-use ebb_model::{RequestOption, ResourceId, Row, Run, text};
+use ebb_model::{RequestOption, ResourceId, Row, Run, Scope, text};
 
 use crate::graph::Reasons;
 use crate::marks::holder::{Chosen, Meaning};
@@ -122,6 +122,6 @@ pub fn ends_with_delete(holder: &Holder, record: &RunRecord, node: &Node) -> boo
 pub fn ended_nested_stack(record: &RunRecord) -> Option<String> {
     let (parent, logical_id) = nesting::split_nested(&record.run.stack)?;
     let is_empty = record.resources.values().all(|row| row.status == Status::Deleted || row.is_retained());
-    let is_teardown = record.takes_effect() && !record.run.is_of_leftovers();
+    let is_teardown = record.takes_effect() && record.run.scope() == Scope::Stack;
     (is_empty && is_teardown).then(|| format!("{parent}/{logical_id}"))
 }

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::identity::{Hash, hash};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::cdkd::kms::{key_id, key_texts};
-use ebb_model::{ResourceId, Row, Run, StateDoc};
+use ebb_model::{ResourceId, Row, Run, Scope, StateDoc};
 use holder::Gone;
 pub use in_teardown::{MarkedNeed, graph_with_holders};
 pub(crate) use in_teardown::{OwnHolders, is_needed_by_copies, reaches};
@@ -69,8 +69,9 @@ impl<'a> Marked<'a> {
             let is_for_its_key = self.key_id.is_none_or(|key| holder.needs_key(key, &self.run.region));
             holder.is_unread() || is_for_it && is_for_its_key && !self.is_confirmed && !gone.contains(holder)
         };
-        let is_shown_by_list =
-            |holder: &Holder| holder.is_left_with_it() && self.run.is_of_leftovers() && holder.stack() == Some(self.run.key());
+        let is_shown_by_list = |holder: &Holder| {
+            holder.is_left_with_it() && self.run.scope() == Scope::Leftovers && holder.stack() == Some(self.run.key())
+        };
         holders
             .iter()
             .filter(|holder| !holder.kind.is_choice() && !holder.awaits_dismissal() && !is_shown_by_list(holder))

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::history::{AliasTarget, BUCKET, DataWithKeys, History};
 use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::state::bare_row;
-use ebb_model::id::nesting;
 use ebb_model::{ResourceId, Row, Run, StackKey, StateDoc, text};
 
 use crate::Node;
@@ -105,7 +104,7 @@ impl EarlierUses {
         let by_alias = other.alias_users.iter().map(|data| (data, keys.earlier_behind(&data.keys)));
         for (data, keys) in in_history.chain(by_alias) {
             // The parent of a nested stack that is torn down alone has had the run's own data, too.
-            let is_own = !run.is_of_leftovers() && data.prefix == run.prefix && nesting::is_within(&data.stack, &run.stack);
+            let is_own = data.prefix == run.prefix && run.deletes_state_of(&data.stack);
             if !keys.is_empty() && !is_own {
                 self.data.push(OutsideData { keys, ..data.clone() });
             }

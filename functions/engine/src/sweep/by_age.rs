@@ -3,7 +3,7 @@
 //!
 //! The sweep says so in the `context` of each teardown, where a mail or the history finds it without the sweep.
 
-use ebb_model::{Millis, Request};
+use ebb_model::{Millis, Request, Scope};
 
 use super::Location;
 
@@ -17,12 +17,12 @@ impl Location {
 impl super::Sweep {
     /// Whether even a push that changes nothing spares each stack that it has chosen.
     pub fn counts_pushes(&self) -> bool {
-        !self.is_of_leftovers() && self.locations.iter().all(|location| location.select.counts_pushes())
+        self.scope() == Scope::Stack && self.locations.iter().all(|location| location.select.counts_pushes())
     }
 
     /// Whether it chooses the stacks of a location by their age. A deployment does not make leftovers younger.
     pub fn chooses_by_age_in(&self, location: usize) -> bool {
-        !self.is_of_leftovers() && self.locations.get(location).is_some_and(Location::chooses_by_age)
+        self.scope() == Scope::Stack && self.locations.get(location).is_some_and(Location::chooses_by_age)
     }
 }
 

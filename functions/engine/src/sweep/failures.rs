@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::{Millis, RunResult, StackRef, text};
+use ebb_model::{Millis, RunResult, Scope, StackRef, text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -50,11 +50,14 @@ struct Trimmed {
 impl Failures {
     /// Returns the key of the sweep's list in the state bucket. Sweeps with `onlyLeftovers` have a list of their own.
     pub fn key(sweep: &Sweep, prefix: &str) -> String {
-        Failures::key_in(prefix, sweep.is_of_leftovers())
+        Failures::key_in(prefix, sweep.scope())
     }
 
-    pub fn key_in(prefix: &str, is_of_leftovers: bool) -> String {
-        format!("ebb/index/{prefix}/failures{}.json", if is_of_leftovers { "-of-leftovers" } else { "" })
+    pub fn key_in(prefix: &str, scope: Scope) -> String {
+        match scope {
+            Scope::Stack => format!("ebb/index/{prefix}/failures.json"),
+            Scope::Leftovers => format!("ebb/index/{prefix}/failures-of-leftovers.json"),
+        }
     }
 
     /// Parses the list, or returns `None` for that of a newer release. One that cannot be read is empty.

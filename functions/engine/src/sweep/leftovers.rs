@@ -4,7 +4,7 @@
 use ebb_model::request::input::require;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::text::count;
-use ebb_model::{Millis, Options, RequestOption, Result, Run, StackRef, text};
+use ebb_model::{Millis, Options, RequestOption, Result, Run, Scope, StackRef, text};
 
 use super::excluded::{Excluded, ExclusionReason};
 use super::failures::Failures;
@@ -20,8 +20,8 @@ use crate::stored::list::{Entry, Kind};
 const ASK_AGAIN: Millis = 156 * 3_600_000;
 
 impl Sweep {
-    pub fn is_of_leftovers(&self) -> bool {
-        self.options.is_of_leftovers()
+    pub fn scope(&self) -> Scope {
+        self.options.scope()
     }
 
     /// Returns the options of a stack's teardown in a location, where `onlyLeftovers` becomes the time before which a leftover is old
@@ -36,7 +36,7 @@ impl Sweep {
         };
         let mut options = Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() };
         let Some(closed) = select.and_then(|select| select.closed.as_ref()) else { return options };
-        if self.is_of_leftovers() {
+        if self.scope() == Scope::Leftovers {
             // Nothing was made at the start of 1970, so a stack that belongs to no closed preview loses no leftover.
             let dates = closed.find(stack, region).map(|(preview, _)| preview.made_within);
             options.made_within = Some(dates.unwrap_or(MadeWithin { from: 0, until: 0 }));
@@ -52,7 +52,7 @@ pub(super) fn check(options: &Options, locations: &[Location]) -> Result<()> {
     let reads_tags = locations.iter().any(|location| location.select.reads_tags());
     let rule =
         "cannot be combined with conditions on tags, because leftovers have no state: choose by name and `select.olderThan`";
-    require(!options.is_of_leftovers() || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
+    require(options.scope() == Scope::Stack || !reads_tags, RequestOption::OnlyLeftovers.field(), rule)
 }
 
 /// Returns the tree of a stack with these open entries, dated by the oldest one. It has no state that a deployment could change.
@@ -113,7 +113,7 @@ pub struct Demand {
 impl Sweep {
     /// Counts the chosen stacks, and among them the lists of leftovers of which nothing can be deleted.
     pub fn demand(&self, selection: &Selection) -> Demand {
-        let idle = selection.chosen.iter().filter(|chosen| self.is_of_leftovers() && chosen.forecast.resources == 0);
+        let idle = selection.chosen.iter().filter(|chosen| self.scope() == Scope::Leftovers && chosen.forecast.resources == 0);
         Demand { chosen: selection.chosen.len(), idle: idle.count() }
     }
 
@@ -153,12 +153,8 @@ pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
     names
 }
 
-/// What stands before a number of stacks, for people.
-pub fn words_before_count(options: &Options) -> &'static str {
-    if options.is_of_leftovers() { "the leftovers of " } else { "" }
-}
-
 /// What a sweep with these options chooses, for people.
 pub fn choice_in_words(options: &Options, locations: &[Location]) -> String {
-    [words_before_count(options), &chosen_in_words(locations, options.is_of_leftovers())].concat()
+    let scope = options.scope();
+    [scope.before_stack(), &chosen_in_words(locations, scope)].concat()
 }

@@ -8,7 +8,7 @@ use ebb_model::text::near_miss::just_misses;
 use ebb_model::text::{count, glob};
 use ebb_model::time::age::in_words;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Refusal, Result, root_of, text};
+use ebb_model::{Refusal, Result, Scope, root_of, text};
 use serde::{Deserialize, Serialize};
 
 use super::conditions::ANY_VALUE;
@@ -66,9 +66,9 @@ pub fn unmatched_everywhere(locations: &[(&Select, &[Term])]) -> Vec<String> {
 }
 
 /// What the locations choose, such as `all stacks that were last deployed more than 3 minutes ago`.
-pub(crate) fn chosen_in_words(locations: &[Location], is_of_leftovers: bool) -> String {
+pub(crate) fn chosen_in_words(locations: &[Location], scope: Scope) -> String {
     let mut selections: Vec<String> = Vec::new();
-    for words in locations.iter().map(|location| location.select.in_words(is_of_leftovers)) {
+    for words in locations.iter().map(|location| location.select.in_words(scope)) {
         if !selections.contains(&words) {
             selections.push(words);
         }
@@ -110,8 +110,11 @@ impl Select {
     }
 
     /// Describes the conditions for people, such as `the stacks named Web-* in eu-west-1, at most 5`.
-    fn in_words(&self, is_of_leftovers: bool) -> String {
-        let (that, dated) = if is_of_leftovers { (", if they", "left") } else { (" that", "last changed") };
+    fn in_words(&self, scope: Scope) -> String {
+        let (that, dated, aged) = match scope {
+            Scope::Stack => (" that", "last changed", "last deployed"),
+            Scope::Leftovers => (", if they", "left", "left"),
+        };
         let names = [&self.stacks[..], &self.names].concat();
         let mut words = match names.is_empty() || names.iter().any(|name| name == "*") {
             true => "all stacks".to_owned(),
@@ -122,7 +125,6 @@ impl Select {
         }
         let mut conditions: Vec<String> =
             self.tags.iter().map(|(key, value)| format!("have the tag {}", tag(key, value))).collect();
-        let aged = if is_of_leftovers { dated } else { "last deployed" };
         conditions.extend(self.older_than.map(|age| format!("were {aged} more than {} ago", in_words(age))));
         conditions.extend(self.deployed_before.map(|at| format!("were {dated} before {} UTC", day_and_time(at))));
         conditions.extend(self.due_tag.iter().map(|key| format!("are past the date in their tag {key}")));
@@ -168,7 +170,7 @@ mod tests {
                 "all stacks that have the tag env=pr and have the tag team and are past the lifetime in their tag ttl",
             ),
         ] {
-            assert_eq!(chosen_in_words(&sweep(select(json), true).locations, false), words);
+            assert_eq!(chosen_in_words(&sweep(select(json), true).locations, Scope::Stack), words);
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use ebb_model::id::nesting;
 use ebb_model::time::words;
-use ebb_model::{Code, DeleteError, Millis, Reason, text};
+use ebb_model::{Code, DeleteError, Millis, Reason, Scope, text};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
@@ -13,7 +13,7 @@ use super::{bound, helpers, last_call};
 use crate::marks::reaches;
 use crate::needs::{Cause, HowItStays, Link, Stay, Survivor, walk};
 use crate::stored::record::Existence;
-use crate::{ResourceRecord, RunRecord, Status};
+use crate::{ResourceRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
 const RESTORE: Millis = 5 * 60_000;
@@ -202,8 +202,8 @@ impl Settling<'_, '_> {
     /// Returns data that was to be deleted first but is blocked, failed or skipped, and that needs `node` by a mark or by an
     /// answer of AWS. No property has to show that, and the data can be in another nested stack.
     fn surviving_holder(&self, node: usize) -> Option<usize> {
-        let RunRecord { run, traces, .. } = &*self.state.record;
-        if run.is_of_leftovers() {
+        let traces = &self.state.record.traces;
+        if self.state.scope == Scope::Leftovers {
             return None;
         }
         for (holder, needed) in &traces.listed.holds {

@@ -17,7 +17,7 @@ use ebb_model::cdkd::history::PastRun;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::request::flags::verbatim;
 use ebb_model::request::label;
-use ebb_model::{Code, Preflight, Refusal, RequestOption, Row, Run, RunError};
+use ebb_model::{Code, Preflight, Refusal, RequestOption, Row, Run, RunError, Scope};
 
 use super::plan_state::PlanState;
 use super::{frontier, guarded, helpers};
@@ -30,7 +30,7 @@ const MOST_COMPARED: usize = 100;
 
 /// Whether the delete of the node removes data. The check of a leftover has its own question.
 fn removes_data(run: &Run, graph: &Graph, node: usize) -> bool {
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return false;
     }
     let row = &graph.nodes()[node].row;
@@ -88,7 +88,7 @@ pub(super) fn about_stack<'r>(
     row_of: impl Fn(usize) -> Option<&'r ResourceRecord>,
 ) -> Option<(usize, StackQuestion)> {
     let (run, nodes) = (&run_record.run, graph.nodes());
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return None;
     }
     let mut telling = graph.by_id().to_vec();
@@ -178,7 +178,7 @@ pub(super) fn may_empty<'r>(
     let handler = &graph.nodes()[node];
     let name = &handler.row.resource_type;
     let mut stores = Vec::new();
-    if run.is_of_leftovers() || !ebb_catalog::is_custom_resource(name) || ebb_catalog::helpers::find(name).is_some() {
+    if run.scope() == Scope::Leftovers || !ebb_catalog::is_custom_resource(name) || ebb_catalog::helpers::find(name).is_some() {
         return stores;
     }
     for emptier in emptiers_among(graph, links, |n| row_of(n).is_some_and(ResourceRecord::is_retained)) {

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ebb_model::provider::blockers::Action;
-use ebb_model::{Caution, Code, text};
+use ebb_model::{Caution, Code, Scope, text};
 
 use super::plan_state::PlanState;
 use super::{blocked, frontier};
@@ -34,7 +34,7 @@ pub(super) fn forecast(state: &mut PlanState<'_>) {
 /// Fails the resources whose own ARN or URL is in another account or region. Their workers would do the same, but a plan does not
 /// check every type. A run for leftovers does.
 pub(super) fn settle_elsewhere(state: &mut PlanState<'_>) {
-    if state.record.run.is_of_leftovers() {
+    if state.scope == Scope::Leftovers {
         return;
     }
     let mut has_settled = false;

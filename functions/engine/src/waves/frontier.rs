@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_model::cdkd::kms::can_encrypt;
-use ebb_model::{Code, DeleteError, Millis, Preflight, Run};
+use ebb_model::{Code, DeleteError, Millis, Preflight, Run, Scope};
 
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
@@ -223,7 +223,7 @@ pub(super) fn asks_for_keys(record: &RunRecord, graph: &Graph, links: &Links<'_>
 pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     let run = &record.run;
     // Someone may have adopted any leftover.
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return true;
     }
     let is_thorough = run.checks_as_plan() || bound::is_checked(record, row);

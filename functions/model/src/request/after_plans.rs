@@ -3,7 +3,7 @@
 use super::MAX_IDS;
 use super::input::require;
 use crate::id::execution::is_run_id;
-use crate::{Request, Result, is_region, is_stack_name};
+use crate::{Request, Result, Scope, is_region, is_stack_name};
 
 /// Enough for a plan of each stack that `goesWith` has room for.
 const MAX_BYTES: usize = 10 * 1024;
@@ -33,7 +33,7 @@ impl<'a> PlanName<'a> {
 
 /// Refuses an `afterPlans` that is too long, has a malformed name, or is not in the dry run of a stack.
 pub(super) fn check(Request { after_plans, dry_run, options, .. }: &Request) -> Result<()> {
-    let is_allowed = after_plans.is_empty() || *dry_run && !options.is_of_leftovers();
+    let is_allowed = after_plans.is_empty() || *dry_run && options.scope() == Scope::Stack;
     require(is_allowed, "afterPlans", "is only for the dry run of a stack: take it out of the input")?;
     let rule = format_args!("must be a list of at most {MAX_IDS}, with at most {MAX_BYTES} characters");
     require(PlanName::fit(after_plans), "afterPlans", rule)?;

@@ -5,9 +5,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use super::context::RequestContext;
-use super::{MadeWithin, OnlyLeftovers, Options, Request, is_of_leftovers};
+use super::{MadeWithin, OnlyLeftovers, Options, Request};
 use crate::json::texts;
-use crate::{RequestOption, Target};
+use crate::{RequestOption, Scope, Target};
 
 impl Request {
     /// Writes the input of a teardown. It has only the fields that say something, because Ebb refuses `null` and an empty list.
@@ -91,7 +91,7 @@ fn readable_options(input: &Value) -> Options {
     }
     let mut options = Options::deserialize(Value::Object(readable)).unwrap_or_default();
     // A request with a wrong time is still not about the stack itself.
-    if is_of_leftovers(input) {
+    if Scope::from_input(input) == Scope::Leftovers {
         options.only_leftovers.get_or_insert(OnlyLeftovers::All);
     }
     options.made_within = field(input, MadeWithin::FIELD);

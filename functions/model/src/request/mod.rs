@@ -30,7 +30,7 @@ pub use force_unlock::ForceUnlockRequest;
 use input::{Input, InputKind, invalid, require};
 pub use made_within::MadeWithin;
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
-pub use only_leftovers::{OnlyLeftovers, is_of_leftovers};
+pub use only_leftovers::OnlyLeftovers;
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, in_requests, is_resource_id, region_and_stack, short_id};
 pub use resource_timeout::ResourceTimeout;
@@ -168,10 +168,6 @@ impl Request {
         !self.stack.is_empty()
     }
 
-    pub fn is_of_leftovers(&self) -> bool {
-        self.options.is_of_leftovers()
-    }
-
     /// Returns the same request for another stack.
     #[must_use]
     pub fn for_stack(&self, stack: &str) -> Request {
@@ -224,7 +220,7 @@ impl Request {
         require(request.plan.as_deref().is_none_or(is_run_id), "plan", form)?;
         let is_of_state = request.expected_last_modified.is_some() || !request.goes_with.is_empty();
         let rule = "deletes nothing that a state records, so take `expectedLastModified` and `goesWith` out of the input";
-        require(!request.options.is_of_leftovers() || !is_of_state, RequestOption::OnlyLeftovers.field(), rule)?;
+        require(request.options.scope() == Scope::Stack || !is_of_state, RequestOption::OnlyLeftovers.field(), rule)?;
         names::check_answer(&request)?;
         Ok(request)
     }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use crate::time::date;
-use crate::{Millis, Options, RequestOption, Run, text};
+use crate::{Millis, text};
 
 const RULE: &str = "must be true, or a time with its zone such as 2026-11-30T18:00:00Z";
 
@@ -25,24 +25,6 @@ impl OnlyLeftovers {
             OnlyLeftovers::Before(time) => left_at < time,
         }
     }
-}
-
-impl Options {
-    /// Whether a run deletes the entries of a list of leftovers, and not the resources of a state.
-    pub fn is_of_leftovers(&self) -> bool {
-        self.only_leftovers.is_some()
-    }
-}
-
-impl Run {
-    pub fn is_of_leftovers(&self) -> bool {
-        self.options.is_of_leftovers()
-    }
-}
-
-/// Says whether a request, which may be invalid, is for leftovers: its `onlyLeftovers` is anything but `null` or `false`.
-pub fn is_of_leftovers(request: &Value) -> bool {
-    !matches!(request[RequestOption::OnlyLeftovers], Value::Null | Value::Bool(false))
 }
 
 impl Serialize for OnlyLeftovers {

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{MadeWithin, OnlyLeftovers, ResourceTimeout};
 use crate::request::input::require;
-use crate::{RequestOption, Result};
+use crate::{RequestOption, Result, Scope};
 
 /// The longest `lockWait`, in seconds: a day.
 pub const MAX_LOCK_WAIT: u64 = 86_400;
@@ -72,8 +72,12 @@ impl Options {
         let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
         require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
         let rule = "leaves the stack's events as they are, so take `purgeEvents` out of the input";
-        require(!self.is_of_leftovers() || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
-        require(self.is_of_leftovers() || self.made_within.is_none(), MadeWithin::FIELD, "works only with `onlyLeftovers`")?;
+        require(self.scope() == Scope::Stack || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
+        require(
+            self.scope() == Scope::Leftovers || self.made_within.is_none(),
+            MadeWithin::FIELD,
+            "works only with `onlyLeftovers`",
+        )?;
         self.resource_timeout.check()?;
         require(
             self.lock_wait <= MAX_LOCK_WAIT,

@@ -1,6 +1,9 @@
 //! Says what a run or a sweep deletes.
 
-use crate::{Options, Request, Run};
+use serde_json::Value;
+
+use crate::id::nesting;
+use crate::{Options, Request, RequestOption, Run};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Scope {
@@ -28,18 +31,23 @@ impl Run {
         self.options.scope()
     }
 
-    /// Returns the stack whose states the run deletes. A run for leftovers has none: if its stack is deployed again, that is a
-    /// neighbour like any other, and may have adopted them.
-    pub fn own_stack(&self) -> Option<&str> {
-        match self.scope() {
-            Scope::Stack => Some(&self.stack),
-            Scope::Leftovers => None,
-        }
+    /// Says whether `stack` is the one whose state the run deletes, or is nested in it. A run for leftovers deletes no state: if its
+    /// stack is deployed again, that is a neighbour like any other, and may have adopted them.
+    pub fn deletes_state_of(&self, stack: &str) -> bool {
+        self.scope() == Scope::Stack && nesting::is_within(stack, &self.stack)
     }
 }
 
 impl Scope {
-    /// Returns the words that go before the name of the stack, as in "delete the leftovers of Shop".
+    /// Reads the scope of a request that may be invalid: it is for leftovers if `onlyLeftovers` is anything but `null` or `false`.
+    pub fn from_input(request: &Value) -> Scope {
+        match request[RequestOption::OnlyLeftovers] {
+            Value::Null | Value::Bool(false) => Scope::Stack,
+            _ => Scope::Leftovers,
+        }
+    }
+
+    /// Returns the words that go before the name or the number of stacks, as in "delete the leftovers of Shop".
     pub fn before_stack(self) -> &'static str {
         match self {
             Scope::Stack => "",

@@ -1,7 +1,7 @@
 //! The request that the commands after a teardown repeat. [`advice`](super) decides which commands those are.
 
 use ebb_engine::RunOutput;
-use ebb_model::Request;
+use ebb_model::{Request, Scope};
 
 use super::{End, Situation, advise};
 use crate::command::{Ebb, NextCommand};
@@ -16,6 +16,6 @@ pub fn after(ebb: &Ebb, request: &Request, output: &RunOutput) -> Vec<NextComman
 pub fn for_others(request: &Request) -> Request {
     let mut request = Request { confirm_resources: Vec::new(), goes_with: Vec::new(), ..request.clone() };
     request.options = request.options.for_a_person();
-    request.options.delete_retained &= request.is_of_leftovers();
+    request.options.delete_retained &= request.scope() == Scope::Leftovers;
     request
 }

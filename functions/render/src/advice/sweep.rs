@@ -9,7 +9,7 @@ use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::request::in_requests;
 use ebb_model::time::duration::DAY;
-use ebb_model::{Millis, Request, RunResult, is_stack_name};
+use ebb_model::{Millis, Request, RunResult, Scope, is_stack_name};
 
 use crate::advice::requests::for_others;
 use crate::advice::{End, Situation, Swept, advise};
@@ -67,7 +67,7 @@ impl Commands {
                 refusal: stack.refusal,
                 locked: stack.locked.as_deref(),
                 report: stack.report.as_ref().and(stack.run_id.as_deref()),
-                to_retain: if self.sweep.is_of_leftovers() { None } else { stack.to_retain.as_deref() },
+                to_retain: if self.sweep.scope() == Scope::Leftovers { None } else { stack.to_retain.as_deref() },
             },
         };
         advise(&Situation::new(&self.ebb, request, End::Swept(swept))).commands

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use ebb_api::finished::DETAIL_VERSION;
 use ebb_engine::sweep::leftovers::choice_in_words;
-use ebb_engine::sweep::{Chosen, Sweep, leftovers};
+use ebb_engine::sweep::{Chosen, Sweep};
 use ebb_model::aws::links;
 use ebb_model::text::count;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{ExecutionArn, Millis, Request, text};
+use ebb_model::{ExecutionArn, Millis, Request, Scope, text};
 use serde_json::{Value, json};
 
 use super::MAX_SUBJECT;
@@ -57,7 +57,7 @@ pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &
 fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let app = ebb.name.as_str();
     let (when, stacks_in_words) =
-        (day_and_time(until), [leftovers::words_before_count(&sweep.options), &count(stacks.len(), "stack")].concat());
+        (day_and_time(until), [sweep.options.scope().before_stack(), &count(stacks.len(), "stack")].concat());
     let (execution, dashboard) = (links::execution(&sweep.execution), links::dashboard(&sweep.execution, app));
     let named = stacks.iter().take(room.names);
     let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
@@ -67,7 +67,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     } else {
         "deploy a change of it. A deployment that changes nothing does not count"
     };
-    let mut to_keep = if sweep.is_of_leftovers() {
+    let mut to_keep = if sweep.scope() == Scope::Leftovers {
         format!("To keep the leftovers of a stack for now, run its keep command before {when} UTC.")
     } else {
         format!("To keep a stack, run its keep command or press Keep in the dashboard before {when} UTC, or {deploy}.")
@@ -91,7 +91,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
     if sweep.options.delete_logs {
         mail += "\nThe log groups that AWS has made for these stacks are lost, too.\n";
     }
-    if !sweep.is_of_leftovers() {
+    if sweep.scope() == Scope::Stack {
         mail += "\nThis mail names the lost data that the states show. `ebb plan` also asks AWS.\n";
     }
     mail += &format!("\nDashboard: {}\n", link(&dashboard));
@@ -113,7 +113,7 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
             "stacks": named.map(stack).collect::<Vec<_>>(),
         },
     });
-    if sweep.is_of_leftovers() {
+    if sweep.scope() == Scope::Leftovers {
         announcement["detail"][ebb_model::RequestOption::OnlyLeftovers] = true.into();
     }
     let all_owners: BTreeSet<&String> = stacks.iter().filter_map(|one| one.chosen.owner.as_ref()).collect();

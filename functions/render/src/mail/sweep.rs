@@ -5,8 +5,8 @@ use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Tally;
 use ebb_engine::sweep::summary::{Counts, LocationReport, SweepOutput, WarningGroup};
 use ebb_model::json::is_default;
-use ebb_model::request::{is_name_of_command, is_of_leftovers};
-use ebb_model::{ExecutionArn, RunResult, WarningKind, run_id, text};
+use ebb_model::request::is_name_of_command;
+use ebb_model::{ExecutionArn, RunResult, Scope, WarningKind, run_id, text};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -89,7 +89,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         ..
     } = output.clone();
     let more_warnings = output.more.get("warnings").copied();
-    let only_leftovers = is_of_leftovers(request(input));
+    let only_leftovers = Scope::from_input(request(input)) == Scope::Leftovers;
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = if reports.len() == 1 { reports.pop() } else { None };
     let own_deletes = output.finer_counts.own_deletes(&counts);

@@ -12,7 +12,9 @@ use ebb_model::json::is_default;
 use ebb_model::request::NameInSweep;
 use ebb_model::request::saving::Saving;
 use ebb_model::text::fit::More;
-use ebb_model::{ExecutionArn, Request, RunResult, WarningKind, account_of_role, is_account, is_region, is_stack_name, text};
+use ebb_model::{
+    ExecutionArn, Request, RunResult, Scope, WarningKind, account_of_role, is_account, is_region, is_stack_name, text,
+};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -90,7 +92,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known:
         left: output.left.clone(),
         more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
         more_warnings: output.more.get("warnings").copied(),
-        only_leftovers: request.is_of_leftovers(),
+        only_leftovers: request.scope() == Scope::Leftovers,
         warnings: output.warnings.clone(),
 
         still_in_aws: output.still_in_aws.clone(),

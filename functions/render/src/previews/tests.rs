@@ -2,6 +2,7 @@ use std::collections::BTreeSet;
 
 use ebb_api::previews::Need;
 use ebb_engine::leftovers::remains::{Remainder, Standing};
+use ebb_engine::previews::progress::Deleted;
 use ebb_engine::previews::records::Attention;
 use ebb_engine::previews::{ListOfLeftovers, Lock, OpenElsewhere, Preview, PreviewStack, Stay};
 use ebb_engine::sweep::summary::SweepOutput;

@@ -6,7 +6,7 @@ use ebb_engine::stored::list::{Kind, LeftBy};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::cdkd::history::RecordAt;
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Code, RunResult, text};
+use ebb_model::{Code, RunResult, Scope, text};
 use serde::Serialize;
 
 use crate::report::unprotected::{WHAT, is_unprotected};
@@ -113,7 +113,7 @@ fn is_retained_by_policy(record: &RunRecord, row: &ResourceRecord) -> bool {
     let options = &record.run.options;
     row.has_reason(Code::Retained)
         && !options.delete_retained
-        && !options.is_of_leftovers()
+        && options.scope() == Scope::Stack
         && row.resource_type != "Custom::LogRetention"
 }
 

@@ -2,10 +2,10 @@
 
 use ebb_api::tone::Tone;
 use ebb_engine::sweep::summary::SweepReport;
-use ebb_model::RequestOption;
 use ebb_model::aws::{Defaults, links};
 use ebb_model::text::count;
 use ebb_model::time::words::{day_and_time, duration};
+use ebb_model::{RequestOption, Scope};
 use maud::{Markup, html};
 use serde_json::json;
 
@@ -22,7 +22,7 @@ pub fn sweep_page(report: &SweepReport) -> String {
 /// Returns the report of a sweep as a whole HTML document, whose commands do not name the installation's defaults.
 pub fn sweep_page_with(report: &SweepReport, defaults: Option<&Defaults>) -> String {
     let commands = Commands::new(Ebb::from_execution(&report.execution, defaults), &report.sweep);
-    let request = json!({"name": report.name, RequestOption::OnlyLeftovers.field(): report.sweep.is_of_leftovers()});
+    let request = json!({"name": report.name, RequestOption::OnlyLeftovers.field(): report.sweep.scope() == Scope::Leftovers});
     let view = ResultView::from_sweep(&report.as_output(), &request, Some(&commands), Length::Whole);
     let name = format!("Sweep {}", view.name);
     let details = format!("account {} · started {} UTC", report.account, day_and_time(report.sweep.timestamp));

@@ -14,7 +14,6 @@ use ebb_api::outcome::Outcome;
 use ebb_model::RunResult;
 use ebb_model::cause::crash::Crash;
 use ebb_model::request::flags::with_flags;
-use ebb_model::request::is_of_leftovers;
 use ebb_model::text::sentence;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;

@@ -8,10 +8,10 @@ use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::{Counts, FinerCounts, Outlook, StackReport, SweepOutput, WarningGroup, need_attention};
 use ebb_model::request::label;
 use ebb_model::text::count;
-use ebb_model::{RunResult, text};
+use ebb_model::{RunResult, Scope, text};
 use serde_json::Value;
 
-use super::{Entry, Length, Places, Problem, ProblemGroup, ResultView, are_left, group, is_of_leftovers, message, said};
+use super::{Entry, Length, Places, Problem, ProblemGroup, ResultView, are_left, group, message, said};
 use crate::advice::sweep::Commands;
 use crate::leftovers::stuck_in_words;
 
@@ -97,7 +97,7 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> (String,
         _ if output.result.succeeds() && counts.stuck > 0 => {
             (stuck::calls_in_words(counts.stuck, &output.stuck), InHeadline::Stuck)
         }
-        Outcome::Partial if left > 0 && is_of_leftovers(request) => {
+        Outcome::Partial if left > 0 && Scope::from_input(request) == Scope::Leftovers => {
             (format!("leftovers of {left} of {chosen} are left"), InHeadline::Chosen)
         }
         // The stacks that stay on purpose are left, too, so one number would not do.

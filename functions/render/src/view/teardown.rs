@@ -10,7 +10,7 @@ use ebb_model::request::flags::with_flags;
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::text::count;
-use ebb_model::{Code, Request, RequestOption, RunResult, WarningKind, root_of, text};
+use ebb_model::{Code, Request, RequestOption, RunResult, Scope, WarningKind, root_of, text};
 
 use super::{Entry, ProblemGroup, ResultView, are_left, message, said};
 use crate::advice::{Advice, End, Situation, advise};
@@ -110,7 +110,7 @@ impl ResultView {
                         format!("{all} resources.")
                     }
                 };
-                let part = if request.is_of_leftovers() { "the leftovers of " } else { "" };
+                let part = request.scope().before_stack();
                 self.message = format!("Ebb refuses to tear down {part}{} because of {}", self.name, cause.trim_end());
             }
             _ => self.add_resources("These stay in the stack, with everything that they need", &guarded, more, names),
@@ -145,7 +145,7 @@ fn way_back(output: &RunOutput, request: &Request, ebb: &Ebb) -> Option<NextComm
 /// Returns a teardown's headline, which counts what is left after a partial or a stopped run.
 fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Request) -> String {
     let counts = if is_plan { Counts::default() } else { output.counts.unwrap_or_default() };
-    let noun = if request.is_of_leftovers() { "leftover" } else { "resource" };
+    let noun = if request.scope() == Scope::Leftovers { "leftover" } else { "resource" };
     match (outcome, counts.left()) {
         (Outcome::Partial, left @ 1..) => are_left(left, counts.deleted + counts.retained + left, noun),
         (Outcome::Stopped, left @ 1..) => format!("stopped, {} left", count(left, noun)),

@@ -21,7 +21,7 @@ use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::cdkd::owner::owner_of;
 use ebb_model::request::saving::only_saves;
 use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
-use ebb_model::{Bucket, Execution, ExecutionArn, Millis, Refusal, Request, Result, Run, RunError, RunResult};
+use ebb_model::{Bucket, Execution, ExecutionArn, Millis, Refusal, Request, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::answers;
 use ebb_runtime::runs::{requested_run, with_region};
 use ebb_store::bucket::retry::retry_transient;
@@ -178,7 +178,7 @@ async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) 
     }
     let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
     let mut run = run.clone();
-    if !run.is_of_leftovers() {
+    if run.scope() == Scope::Stack {
         run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
     }
     // Such a request is always refused. If a lock is why the command has sent it, that is the reason to record.
@@ -190,7 +190,7 @@ async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) 
     }
     let plan = plan?;
     // A leftover for which a right is missing stays, and refuses nothing.
-    if !run.is_of_leftovers() {
+    if run.scope() == Scope::Stack {
         extended_rights::check(survey.graph.nodes(), &run, deps).await?;
     }
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
@@ -218,7 +218,7 @@ async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Life> {
 async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &PlannerDeps) -> Result<CheckAnswer> {
     if request.if_exists {
         nothing_to_delete(run, request, deps).await
-    } else if run.is_of_leftovers() {
+    } else if run.scope() == Scope::Leftovers {
         no_leftovers::without_open_entries(run, bucket).await
     } else {
         Err(not_found(bucket, run).await)
@@ -227,5 +227,9 @@ async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, de
 
 /// Answers a request with `ifExists` whose stack has no state, or no leftovers.
 async fn nothing_to_delete(run: &Run, request: &Request, deps: &PlannerDeps) -> Result<CheckAnswer> {
-    if run.is_of_leftovers() { Ok(no_leftovers::nothing_to_do(run)) } else { if_exists::without_state(run, request, deps).await }
+    if run.scope() == Scope::Leftovers {
+        Ok(no_leftovers::nothing_to_do(run))
+    } else {
+        if_exists::without_state(run, request, deps).await
+    }
 }

@@ -1,7 +1,7 @@
 //! Answers an event that keeps stacks or saves data, with the lock-keeper's code. Its execution ends with the check, and takes no lock.
 
 use ebb_api::objection::{KeepOfStack, Notice, ObjectionRequest};
-use ebb_model::Result;
+use ebb_model::{Result, Scope};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::bucket::retry::retry_transient;
 
@@ -35,8 +35,11 @@ async fn add_notices(keeps: &mut [KeepOfStack], place: &OpenPlace, execution: &s
         for keep in keeps.iter_mut().filter(|keep| keep.notice.is_none()) {
             let is_named = one.stacks.iter().any(|chosen| chosen.stack == keep.stack && chosen.region == keep.region);
             if is_named && keep.answer.as_ref().is_some_and(|answer| !answer.keeping.kept().holds(one.until)) {
-                keep.notice =
-                    Some(Notice { sweep: one.name.clone(), until: one.until, only_leftovers: one.sweep.is_of_leftovers() });
+                keep.notice = Some(Notice {
+                    sweep: one.name.clone(),
+                    until: one.until,
+                    only_leftovers: one.sweep.scope() == Scope::Leftovers,
+                });
             }
         }
     }

@@ -5,7 +5,7 @@ use ebb_engine::Guardrails;
 use ebb_engine::saving::Among;
 use ebb_model::id::nesting;
 use ebb_model::request::saving::Saving;
-use ebb_model::{Bucket, Result, Run, RunResult};
+use ebb_model::{Bucket, Result, Run, RunResult, Scope};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file::tree;
 use ebb_store::saving::{self, Saver, Wish};
@@ -32,7 +32,7 @@ pub(super) async fn with_saving(run: Run, deps: &PlannerDeps) -> Run {
 async fn save(run: &Run, deps: &PlannerDeps) -> Result<Saving> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let run = saving::with_region(&*bucket, run).await?;
-    let among = if run.is_of_leftovers() { Among::Leftovers } else { Among::States };
+    let among = if run.scope() == Scope::Leftovers { Among::Leftovers } else { Among::States };
     let wish = Wish::read(&*bucket, &run, among).await?;
     if run.dry_run || is_forbidden(&*bucket, &run, &deps.guardrails).await? {
         return Ok(wish.unsaved());
@@ -50,7 +50,7 @@ async fn is_forbidden(bucket: &dyn Bucket, run: &Run, guardrails: &Guardrails) -
     for key in tree::keys(bucket, run).await? {
         for (stack, state) in tree::read(bucket, &[key]).await? {
             let one = [(stack.as_str(), &state)];
-            if run.is_of_leftovers() {
+            if run.scope() == Scope::Leftovers {
                 is_forbidden |= guardrails.check_next_life(&run.stack, &one, lifts_protection).is_err();
                 continue;
             }

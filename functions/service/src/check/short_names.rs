@@ -2,7 +2,7 @@
 
 use ebb_model::request::label::ShortNames;
 use ebb_model::request::resource_names::short_names;
-use ebb_model::{RequestOption, Run, RunError};
+use ebb_model::{RequestOption, Run, RunError, Scope};
 use ebb_store::resource_names::candidates_in_states;
 
 use crate::deps::PlannerDeps;
@@ -12,7 +12,7 @@ use crate::deps::PlannerDeps;
 pub(super) async fn for_refusal(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> Option<ShortNames> {
     let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
     let names_resources = offers_to_retain || run_error.used_by.is_some();
-    if !names_resources || run.is_of_leftovers() {
+    if !names_resources || run.scope() == Scope::Leftovers {
         return None;
     }
     let bucket = deps.services.accounts.bucket(run).await.ok()?;

@@ -3,7 +3,7 @@
 
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, Clock, Millis};
+use ebb_model::{Bucket, Clock, Millis, Scope};
 use ebb_render::report::output::end_of;
 use ebb_render::report::reason::{aws_code, reason};
 use ebb_store::cdkd::event_log::{purge_events, write_run, write_stream};
@@ -14,7 +14,7 @@ use ebb_store::{Counts, Event, EventError, EventResult, EventType, RunEvents};
 /// all events of the stack instead. A `repeated` finish does only what is still missing. Returns warnings.
 pub(crate) async fn publish(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, repeated: bool) -> Vec<String> {
     // cdkd would take the run for a destroy of the stack.
-    if record.run.is_of_leftovers() {
+    if record.run.scope() == Scope::Leftovers {
         return Vec::new();
     }
     let key = record.run.key();

@@ -7,7 +7,7 @@ use ebb_engine::stored::list::Kind;
 use ebb_engine::stored::record::{LogGroup, WhyLogsStay};
 use ebb_engine::{RunRecord, Status};
 use ebb_model::request::label;
-use ebb_model::{Bucket, Caution, Clock, RequestOption, text};
+use ebb_model::{Bucket, Caution, Clock, RequestOption, Scope, text};
 use ebb_store::bucket::retry::retry_while;
 use ebb_store::cdkd::state_file;
 use ebb_store::leftovers::{adoptable, saved_rows};
@@ -53,7 +53,7 @@ fn may_change_rows(record: &RunRecord) -> bool {
 /// Ends the marks of what a stopped teardown has deleted after its last plan, while the states still have these rows. Otherwise a
 /// mark would protect the next resource of that name. Returns warnings.
 pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Vec<String> {
-    if record.run.is_of_leftovers() {
+    if record.run.scope() == Scope::Leftovers {
         return Vec::new();
     }
     let ended = match state_file::graph(bucket, record).await {
@@ -65,7 +65,7 @@ pub(crate) async fn end_marks(bucket: &dyn Bucket, clock: &dyn Clock, record: &R
 
 /// For a run with `onlyLeftovers`: settles `retained.json`, and removes deleted data from the marks. Returns warnings.
 pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
-    if !record.run.is_of_leftovers() {
+    if record.run.scope() == Scope::Stack {
         return Vec::new();
     }
     // Without the lock, a deployment may have made a new table with the name of a deleted one, and someone may have saved that.
@@ -107,7 +107,7 @@ pub(crate) fn ends_stack(record: &RunRecord) -> bool {
 /// Whether a teardown that ends its stack and leaves nothing itself should still point to the list. For example, a first try has
 /// taken a final snapshot. This is only a hint, so a list that Ebb cannot read does not fail the finish.
 pub(crate) async fn has_earlier_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> bool {
-    if record.run.is_of_leftovers() || !ends_stack(record) || !Tally::left_by(record).is_empty() {
+    if record.run.scope() == Scope::Leftovers || !ends_stack(record) || !Tally::left_by(record).is_empty() {
         return false;
     }
     let Ok(list) = leftovers::read(bucket, &record.run.key()).await else { return false };

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_engine::{ResourceRecord, RunOutput, RunRecord, Status};
 use ebb_model::request::flags::verbatim;
 use ebb_model::text::count;
-use ebb_model::{RunError, RunResult, text};
+use ebb_model::{RunError, RunResult, Scope, text};
 use ebb_render::report::output::causes;
 use ebb_render::report::reason::{name_in, reason};
 use serde_json::Value;
@@ -75,7 +75,7 @@ pub(crate) fn verdict(
     }
     match record {
         _ if record.absent => (RunResult::NothingToDo, None),
-        _ if record.run.is_of_leftovers() => (RunResult::LeftoversDeleted, Some(summary(record))),
+        _ if record.run.scope() == Scope::Leftovers => (RunResult::LeftoversDeleted, Some(summary(record))),
         _ if record.resources.is_empty() && record.orphans.is_empty() && still_in_aws(record).is_none() => {
             (RunResult::Empty, None)
         }

@@ -3,7 +3,7 @@
 
 use ebb_engine::RunRecord;
 use ebb_model::cdkd::history::StateNow;
-use ebb_model::{Bucket, Result, Run, root_of};
+use ebb_model::{Bucket, Result, Run, Scope, root_of};
 use ebb_store::cdkd::stack_history::{Events, Versions};
 
 use crate::first_record::foresee::read_plan;
@@ -46,7 +46,7 @@ impl Life {
     /// Reads the events of the stack's present life, lists its old versions, and reads its failed teardowns for a dry run. A run
     /// for leftovers gets an empty life.
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Life> {
-        if run.is_of_leftovers() {
+        if run.scope() == Scope::Leftovers {
             return Ok(Life::default());
         }
         let key = run.key();

@@ -10,7 +10,7 @@ use ebb_engine::plan::binding;
 use ebb_engine::retention::causes::Evidence;
 use ebb_engine::stored::record::foreseen::{Effect, Offer};
 use ebb_engine::{Graph, ResourceRecord, RunRecord, Status, migrate, plan, waves};
-use ebb_model::{Bucket, BucketError, Code, Options, RequestOption, Result, Run, RunError, RunResult};
+use ebb_model::{Bucket, BucketError, Code, Options, RequestOption, Result, Run, RunError, RunResult, Scope};
 use ebb_store::cdkd::last_deletion::DeletionTraces;
 use ebb_store::record::reconcile::Files;
 
@@ -34,7 +34,7 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
     };
     let key = run.key();
     let path = key.run_record(id);
-    let traces = async { if !run.is_of_leftovers() { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
+    let traces = async { if run.scope() == Scope::Stack { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
     let (object, traces) = tokio::join!(bucket.get(&path), traces);
     let object = object.map_err(unread)?;
     let plan = binding::read(run, object.map(|object| migrate::run_record(&object.body)))?;
@@ -71,7 +71,7 @@ pub(crate) async fn note(
     }
     let is_small = files.all().map(|file| file.body.len()).sum::<usize>() <= MOST_BYTES;
     // The reason of a leftover names its option.
-    if at.run.dry_run && is_small && !at.run.is_of_leftovers() {
+    if at.run.dry_run && is_small && at.run.scope() == Scope::Stack {
         Box::pin(offer(at, record, gone, doubtful)).await
     } else {
         Ok(())

@@ -26,7 +26,7 @@ use ebb_engine::sweep::last_deployment::last_deployment;
 use ebb_engine::waves::note_added_resources;
 use ebb_engine::{Graph, RunRecord, Status, waves};
 use ebb_model::cdkd::state::UnknownInStates;
-use ebb_model::{Caution, Code, Result, RunError, RunResult};
+use ebb_model::{Caution, Code, Result, RunError, RunResult, Scope};
 use ebb_store::record::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
@@ -71,6 +71,8 @@ pub(crate) async fn make(
     again: Option<Again<'_>>,
     files: &mut Files,
 ) -> Result<(RunRecord, Graph)> {
+    let scope = at.run.scope();
+
     // 1. The states and the request give each resource its fate, such as `DeletionPolicy: Retain`.
     let Begun { mut record, graph, findings } = match surveyed {
         Ok(Some(survey)) => begin_with_survey(at, survey, files),
@@ -84,7 +86,7 @@ pub(crate) async fn make(
     let mut found =
         Box::pin(candidates::find(at, deps, files, graph.nodes(), &findings.for_candidates, &life.events, life.versions)).await?;
     Box::pin(outside_data::note(at, &mut record, &graph, &findings, &mut found)).await?;
-    if at.run.is_of_leftovers() {
+    if scope == Scope::Leftovers {
         outside_data::leave_to_marks(at.bucket, &mut record, again.map(|again| again.earlier)).await?;
     }
 
@@ -98,7 +100,7 @@ pub(crate) async fn make(
     // No option overrides these doubts.
     let mut unanswered = found.doubtful.clone();
     unanswered.extend(suspects.doubtful.clone());
-    if at.run.is_of_leftovers() {
+    if scope == Scope::Leftovers {
         unanswered.extend(doubts::keys_with_earlier_users(&record, &graph));
     }
     let mut doubtful = found.without_policy.clone();
@@ -110,7 +112,7 @@ pub(crate) async fn make(
         ..Evidence::from_neighbours(&neighbours.verdict)
     };
     let marked_keys = causes::apply(at.bucket, &mut record, &graph, surveyed, &gone, unwritten.clone()).await?;
-    let graph = if at.run.is_of_leftovers() { graph } else { run_scope::with_all_needs(graph, &record)? };
+    let graph = if scope == Scope::Leftovers { graph } else { run_scope::with_all_needs(graph, &record)? };
 
     // 4. Only now is it clear what the next deployment of this stack may adopt, and which keys stay for the data of neighbours.
     record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));

@@ -10,7 +10,7 @@ use ebb_engine::Graph;
 use ebb_engine::retention::key_names::KeyNames;
 use ebb_engine::retention::outside_data::EarlierUses;
 use ebb_engine::sweep::previews::OtherPreviews;
-use ebb_model::{Result, Run, StackKey, root_of};
+use ebb_model::{Result, Run, Scope, StackKey, root_of};
 use ebb_store::IndexedState;
 use ebb_store::cdkd::stack_history::{OtherHistories, OtherStack};
 
@@ -30,7 +30,7 @@ pub(super) async fn read(
         return Ok((found, None));
     }
     let all_states;
-    let states = if at.run.is_of_leftovers() {
+    let states = if at.run.scope() == Scope::Leftovers {
         all_states = at.states().await?;
         &all_states.states
     } else {
@@ -54,7 +54,7 @@ fn possible_users<'a>(run: &Run, graph: &Graph, states: &'a [(String, IndexedSta
         trees.entry((prefix, root_of(&state.listed.stack))).or_default().push(state);
     }
     // A teardown's own history has its nested stacks. A stack with leftovers may be deployed again.
-    trees.retain(|(prefix, stack), _| run.is_of_leftovers() || *prefix != run.prefix || *stack != run.stack);
+    trees.retain(|(prefix, stack), _| *prefix != run.prefix || !run.deletes_state_of(stack));
     let other_previews = OtherPreviews::new(root_of(&run.stack), graph.nodes(), trees.keys().map(|(_, stack)| *stack));
     let mut users = Vec::new();
     for ((prefix, stack), states) in trees {

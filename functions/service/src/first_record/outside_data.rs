@@ -9,7 +9,7 @@ use ebb_engine::retention::outside_data::{BucketSearch, WrittenKeys, bucket_name
 use ebb_engine::stored::record::OutsideData;
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
-use ebb_model::{Bucket, Result, RunResult, StackKey};
+use ebb_model::{Bucket, Result, RunResult, Scope, StackKey};
 use ebb_store::marks;
 
 use super::candidates::Found;
@@ -114,7 +114,7 @@ async fn buckets(
     found: &Found,
 ) -> Result<Vec<OutsideData>> {
     // A run for leftovers decides about keys by their marks alone, so it needs an entry for its own buckets, too.
-    let own = if at.run.is_of_leftovers() { &[] } else { graph.nodes() };
+    let own = if at.run.scope() == Scope::Leftovers { &[] } else { graph.nodes() };
     let Some(mut search) = BucketSearch::outside(own, written, &at.run.region) else { return Ok(Vec::new()) };
     for (stack, state) in inside {
         search.add_state(&at.run.key().sibling(stack), state);

@@ -7,7 +7,7 @@ use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::select::pick;
 use ebb_engine::sweep::{Location, Select, Sweep, Tree};
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::{Bucket, Millis, Result, StackRef};
+use ebb_model::{Bucket, Millis, Result, Scope, StackRef};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::index::trees_of;
 use ebb_store::leftovers::adoptable;
@@ -32,9 +32,9 @@ impl Rehearsal<'_> {
     pub async fn dues(&self, sweep: &Sweep) -> Result<Vec<Due>> {
         let mut dues = Vec::new();
         for location in &sweep.locations {
-            dues.extend(match sweep.is_of_leftovers() {
-                true => self.dues_of_lists(&location.select).await?,
-                false => self.dues_of_stacks(sweep, location).await?,
+            dues.extend(match sweep.scope() {
+                Scope::Leftovers => self.dues_of_lists(&location.select).await?,
+                Scope::Stack => self.dues_of_stacks(sweep, location).await?,
             });
         }
         Ok(dues)

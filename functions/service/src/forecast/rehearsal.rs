@@ -13,7 +13,7 @@ use ebb_engine::sweep::{Location, Select, Selection, Sweep, Tree};
 use ebb_engine::waves::{LeftoverFate, LeftoverFates};
 use ebb_model::aws::Services;
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, ListedObject, Millis, Put, Result, RunError, StackKey, StackRef, When};
+use ebb_model::{Bucket, ListedObject, Millis, Put, Result, RunError, Scope, StackKey, StackRef, When};
 use ebb_store::{StateIndex, keys_under, leftovers};
 use serde_json::json;
 
@@ -142,7 +142,7 @@ impl<'a> Rehearsal<'a> {
 
     /// What the sweep chooses when the clock shows `now`. A sweep of leftovers looks only at these `lists`, if they are given.
     pub async fn start(&mut self, mut sweep: Sweep, now: Millis, lists: Option<&BTreeSet<StackRef>>) -> Result<Round> {
-        if sweep.is_of_leftovers()
+        if sweep.scope() == Scope::Leftovers
             && let Some(lists) = lists
         {
             sweep.locations.retain_mut(|location| narrow(&mut location.select, lists));

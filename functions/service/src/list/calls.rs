@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ebb_engine::sweep::failures::Failures;
 use ebb_engine::sweep::stuck::StuckLeftover;
-use ebb_model::{Result, StackKey, StackRef};
+use ebb_model::{Result, Scope, StackKey, StackRef};
 use ebb_store::leftovers::{self, StackList};
 use ebb_store::try_at_once;
 
@@ -34,7 +34,10 @@ pub(crate) async fn open_among(stacks: &BTreeSet<StackRef>, site: &Site, deps: &
 
 /// Returns the stacks for whose leftovers the sweeps of one kind have called a person.
 async fn called(site: &Site, by_sweep_of_leftovers: bool) -> Result<BTreeSet<StackRef>> {
-    let object = site.bucket.get(&Failures::key_in(&site.prefix, by_sweep_of_leftovers)).await?;
+    let object = site
+        .bucket
+        .get(&Failures::key_in(&site.prefix, if by_sweep_of_leftovers { Scope::Leftovers } else { Scope::Stack }))
+        .await?;
     Ok(object.and_then(|object| Failures::parse(&object.body)).unwrap_or_default().called)
 }
 

@@ -7,7 +7,7 @@ use ebb_api::query::{Dates, Leftover};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::Sweep;
-use ebb_model::{Millis, Result, RunError, StackRef, text};
+use ebb_model::{Millis, Result, RunError, Scope, StackRef, text};
 use ebb_store::{at_once, listed_under, marks, try_at_once};
 
 use super::not_announced;
@@ -73,7 +73,7 @@ pub async fn note_savings(left: &mut [(StackRef, Entry)], site: &Site) -> Result
 
 /// Adds to the timeline what the running sweeps of leftovers have announced in the site.
 async fn announce(running: Result<Vec<Sweep>>, timeline: &mut Timeline<'_>, site: &Site, deps: &OverviewDeps) -> Result<()> {
-    for sweep in running?.into_iter().filter(Sweep::is_of_leftovers) {
+    for sweep in running?.into_iter().filter(|sweep| sweep.scope() == Scope::Leftovers) {
         for announced in announced_by(vec![sweep.clone()], site, deps).await? {
             timeline.announce_leftovers(&sweep, &announced).await?;
         }

@@ -21,7 +21,7 @@ use ebb_api::saving::saved::SavedInStack;
 use ebb_engine::guardrails::Protection;
 use ebb_engine::keeps::refuse_kept;
 use ebb_engine::sweep::{Selection, Sweep, SweepRequest, Tree};
-use ebb_model::{Millis, Result, RunError, StackRef, text};
+use ebb_model::{Millis, Result, RunError, Scope, StackRef, text};
 use ebb_store::at_once;
 pub use leftovers::{forecast_leftovers, note_savings};
 use notice::SinceNotice;
@@ -249,7 +249,7 @@ pub async fn spared_since(
         let stack = StackRef { stack: one.stack.clone(), region: one.region.clone() };
         let words = match stored.trees.iter().find(|tree| tree.stack_ref() == stack) {
             // A stack that has only leftovers can be kept, too.
-            None if sweep.is_of_leftovers() => {
+            None if sweep.scope() == Scope::Leftovers => {
                 let key = site.key(&stack);
                 let keep = site.bucket.get(&key.kept()).await?;
                 keep.filter(|keep| refuse_kept(&key, &keep.body, until).is_err()).map(|_| "stays on purpose (kept)")
@@ -260,7 +260,7 @@ pub async fn spared_since(
             }
             Some(tree) => {
                 let is_deployed = tree.written != one.written || pushed.contains(&stack);
-                (is_deployed && !sweep.is_of_leftovers()).then_some("stays on purpose (deployed again)")
+                (is_deployed && sweep.scope() == Scope::Stack).then_some("stays on purpose (deployed again)")
             }
         };
         spared.extend(words.map(|words| (stack, words.to_owned())));

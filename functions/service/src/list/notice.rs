@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::stack_order::group::staying_with;
 use ebb_engine::sweep::{Chosen, Sweep, Tree};
-use ebb_model::{Millis, StackRef, text};
+use ebb_model::{Millis, Scope, StackRef, text};
 
 use super::is_spared;
 use super::stored::StoredStacks;
@@ -32,7 +32,7 @@ impl SinceNotice {
         site: &Site,
         deps: &OverviewDeps,
     ) -> SinceNotice {
-        if sweep.is_of_leftovers() {
+        if sweep.scope() == Scope::Leftovers {
             return SinceNotice::default();
         }
         let Some(until) = sweep.notice_until else { return SinceNotice::default() };

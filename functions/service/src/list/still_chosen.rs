@@ -2,7 +2,7 @@
 
 use ebb_engine::keeps::refuse_kept;
 use ebb_engine::sweep::{Chosen, Sweep};
-use ebb_model::{Millis, Result, StackRef};
+use ebb_model::{Millis, Result, Scope, StackRef};
 use ebb_store::{leftovers, try_at_once};
 
 use super::is_spared;
@@ -22,7 +22,7 @@ pub async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) 
     }
     let stored = StoredStacks::read(site, deps).await?;
     for one in &mut all {
-        if one.sweep.is_of_leftovers() {
+        if one.sweep.scope() == Scope::Leftovers {
             let checks: Vec<_> =
                 one.stacks.iter().map(|chosen| with_unprotected_leftovers(name(chosen), one.until, site)).collect();
             let going = try_at_once(checks).await?;

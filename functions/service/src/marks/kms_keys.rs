@@ -13,7 +13,7 @@ use ebb_engine::marks::{Marked, MarkedNeed, key_marks, key_of, warn_of_overridde
 use ebb_engine::stored::mark::{Holder, Mark};
 use ebb_engine::{Graph, Node, RunRecord, needs};
 use ebb_model::cdkd::keys::needed_key;
-use ebb_model::{Bucket, Clock, Result, Row, Run};
+use ebb_model::{Bucket, Clock, Result, Row, Run, Scope};
 use ebb_store::{marks, try_at_once};
 
 use crate::marks::{foreign_aliases, observed_keys};
@@ -103,7 +103,7 @@ pub(crate) async fn needs(
     unwritten: KeyHolders,
 ) -> Result<Vec<MarkedNeed>> {
     // A run for leftovers has already read these marks, when it chose what to delete.
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return Ok(Vec::new());
     }
     let mut marked: BTreeMap<String, Vec<&Node>> = BTreeMap::new();

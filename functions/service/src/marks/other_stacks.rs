@@ -14,7 +14,7 @@ use ebb_engine::neighbours::Outside;
 use ebb_engine::stored::list::{Entry, List};
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Graph, Node, RunRecord, waves};
-use ebb_model::{Layout, Result, Run, StackKey, StateDoc};
+use ebb_model::{Layout, Result, Run, Scope, StackKey, StateDoc};
 use ebb_store::leftovers::saved_rows;
 use ebb_store::{IndexedState, marks, try_at_once};
 
@@ -141,7 +141,7 @@ async fn in_other_stacks(
         lists.extend(all.unreadable.iter().map(|key| (key.clone(), None)));
     }
     // A run for leftovers skips its own list here, because `ebb_engine::needs` decides what stays within that.
-    lists.retain(|(key, _)| !at.run.is_of_leftovers() || *key != at.run.key());
+    lists.retain(|(key, _)| at.run.scope() == Scope::Stack || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;
     // An adopted leftover is in a state again. What it needs of a deployed stack gets no mark, because the two states show that.

@@ -16,7 +16,7 @@ use ebb_engine::retention::causes::retained_elsewhere;
 use ebb_engine::waves::{adopted_needs, with_all_survivors};
 use ebb_engine::{Graph, RunRecord};
 use ebb_model::cdkd::keys::needed_key;
-use ebb_model::{Bucket, Caution, Result, RunResult, WarningKind, text};
+use ebb_model::{Bucket, Caution, Result, RunResult, Scope, WarningKind, text};
 use ebb_store::{marks, try_at_once};
 
 use crate::marks::other_stacks;
@@ -63,7 +63,7 @@ pub(crate) async fn keys_of_neighbours(
     data: &DataKeys,
 ) -> Result<()> {
     for (id, warning) in write(at, at.bucket, entries_for_data(record, graph, data)).await? {
-        if !at.run.is_of_leftovers() {
+        if at.run.scope() == Scope::Stack {
             record.block_unmarked(&id, &warning);
         }
         record.warn(UNMARKED, &warning);

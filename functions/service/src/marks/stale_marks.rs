@@ -13,7 +13,7 @@ use ebb_engine::marks::{key_marks, some_to_ask};
 use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::stored::record::Existence;
 use ebb_engine::{Fate, Graph, Node, ResourceRecord, Retention, RunRecord, Status, Task, TaskMode};
-use ebb_model::{Bucket, Clock, Code, Result};
+use ebb_model::{Bucket, Clock, Code, Result, Scope};
 use ebb_store::{marks, try_at_once};
 
 /// A run checks at most this many marked resources, and this many marks of each, because the paths of the marks have to fit into
@@ -64,10 +64,9 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
 
 /// Tells the tasks of the first wave which marks to read.
 pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    if record.run.is_of_leftovers() {
-        add_marks_of_leftovers(tasks, record, graph);
-    } else {
-        add_marks_of_states(tasks, record, graph);
+    match record.run.scope() {
+        Scope::Stack => add_marks_of_states(tasks, record, graph),
+        Scope::Leftovers => add_marks_of_leftovers(tasks, record, graph),
     }
 }
 

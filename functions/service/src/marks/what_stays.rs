@@ -8,7 +8,7 @@ use ebb_engine::needs::own_keys;
 use ebb_engine::orphans::Records;
 use ebb_engine::stored::record::Candidate;
 use ebb_engine::{Graph, ResourceRecord, RunRecord, orphans};
-use ebb_model::{Caution, Result, RunError};
+use ebb_model::{Caution, Result, RunError, Scope};
 use ebb_store::cdkd::stack_history;
 use ebb_store::leftovers::{adoptable, saved_rows};
 use ebb_store::marks;
@@ -43,7 +43,7 @@ pub(crate) async fn write(
     orphans::add_rows(&mut rows, record, &records);
     let marks = async {
         kms_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
-        if at.run.is_of_leftovers() {
+        if at.run.scope() == Scope::Leftovers {
             Box::pin(kms_keys::add(at, graph, &[], holders_of_retained_keys(record, graph))).await?;
             kms_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
             kms_keys::follow_aliases(bucket, clock, record, graph).await?;

@@ -12,7 +12,7 @@ use ebb_engine::neighbours::{Claims, Need, NeighbourVerdict, Seen};
 use ebb_engine::stored::record::Exports;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
-use ebb_model::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, root_of, text};
+use ebb_model::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, Scope, StackKey, StateDoc, root_of, text};
 use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{at_once, try_at_once};
 
@@ -80,7 +80,7 @@ impl Neighbourhood<'_> {
         Ok(Some(Seen {
             is_parsed: true,
             protection: self.guardrails.protection(&key.stack, &summary).map(|protection| protection.to_string()),
-            is_inside: is_nested && !self.run.is_of_leftovers(),
+            is_inside: is_nested && self.run.scope() == Scope::Stack,
             goes_too: self.goes_too(&key).await?,
             data: whole.map(|doc| self.data_of(claims, &key, &doc)).unwrap_or_default(),
             overlap,
@@ -99,7 +99,7 @@ impl Neighbourhood<'_> {
         if root == *key {
             return Ok(false);
         }
-        if root == self.run.key() && !self.run.is_of_leftovers() {
+        if root == self.run.key() && self.run.deletes_state_of(&root.stack) {
             return Ok(true);
         }
         for path in [root.state(), root.rollback_journal()] {

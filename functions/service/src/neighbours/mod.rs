@@ -20,11 +20,10 @@ use ebb_engine::retention::causes::doubts;
 use ebb_engine::stored::record::Exports;
 use ebb_engine::{Guardrails, Node, RunRecord, StateSummary, neighbours};
 use ebb_model::cdkd::state::Import;
-use ebb_model::id::nesting;
 use ebb_model::request::label::ShortNames;
 use ebb_model::{
-    Bucket, BucketErrorKind, Caution, Clock, Layout, Result, Run, RunError, RunResult, StackKey, StackRef, StateDoc, root_of,
-    text,
+    Bucket, BucketErrorKind, Caution, Clock, Layout, Result, Run, RunError, RunResult, Scope, StackKey, StackRef, StateDoc,
+    root_of, text,
 };
 use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
 use ebb_store::cdkd::state_file;
@@ -93,9 +92,7 @@ impl Neighbourhood<'_> {
     pub(crate) async fn states(self) -> Result<AllStates> {
         let Neighbourhood { bucket, index, guardrails, run, .. } = self;
         let key = run.key();
-        let is_own = |other: &StackRef| other.region == run.region && nesting::is_within(&other.stack, &run.stack);
-        // The stack may be deployed again, and have adopted its leftovers.
-        let is_own = |other: &StackRef| !run.is_of_leftovers() && is_own(other);
+        let is_own = |other: &StackRef| other.region == run.region && run.deletes_state_of(&other.stack);
         Prefixes { bucket, index, key: &key, ignored: &guardrails.ignored_prefixes }.states(is_own).await.map_err(|error| {
             let message = format!("Ebb does not know whether other stacks use {}: {error}", text::display(&run.stack));
             RunError::from(error).run_result.because(message)
@@ -117,6 +114,7 @@ impl Neighbourhood<'_> {
         inside: &Inside,
     ) -> Result<NeighbourFindings> {
         let run = self.run;
+        let scope = run.scope();
         let has_all_states = all.is_whole();
         let mut states = Vec::from_iter(&all.states);
         let mut warnings = Vec::new();
@@ -124,14 +122,15 @@ impl Neighbourhood<'_> {
         let claims = &Claims::from_nodes(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
-            let is_of_stack = !run.is_of_leftovers() && *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
+            let is_of_stack =
+                *prefix == run.prefix && listed.legacy && listed.stack == run.stack && run.deletes_state_of(&listed.stack);
             !(is_of_stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
                 || matches!(content, Content::Streamed(_) | Content::Withheld(_))
         });
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
         // A sweep judges thousands of lists, so it skips the states that have nothing to do with one. Such a state matters only to
         // show that a former user is readable while others are not, or if it protects a stack in `goesWith`.
-        if run.is_of_leftovers() && has_all_states && run.goes_with.is_empty() {
+        if scope == Scope::Leftovers && has_all_states && run.goes_with.is_empty() {
             states.retain(|(_, state)| may_overlap(claims, state));
         }
         let checks: Vec<_> = states.iter().map(|(prefix, state)| self.see(claims, prefix, state)).collect();
@@ -153,7 +152,7 @@ impl Neighbourhood<'_> {
         }));
         let journals = self.read_journals(&all.journals, exports, &mut warnings, &mut unread).await?;
         seen.extend(self.see_journals(claims, &journals).await?);
-        let mut verdict = if run.is_of_leftovers() {
+        let mut verdict = if scope == Scope::Leftovers {
             let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
             verdict.users = Some(neighbours::Users::among(&seen, &verdict, &run.prefix, has_all_states));
             retain_named_logs(&mut verdict, nodes, &log_groups, &run.region);
@@ -174,7 +173,7 @@ impl Neighbourhood<'_> {
         for neighbour in seen {
             data_keys.add(nodes, neighbour.data);
         }
-        let states = if run.is_of_leftovers() { Vec::new() } else { all.states.clone() };
+        let states = if scope == Scope::Leftovers { Vec::new() } else { all.states.clone() };
         Ok(NeighbourFindings { verdict, log_groups, names_of_others, data_keys, states })
     }
 
@@ -255,7 +254,7 @@ impl Neighbourhood<'_> {
         }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
         let may_share = state.listed.region.is_none() || claims.may_share(summary);
-        let may_give_up = !self.run.is_of_leftovers() && may_share;
+        let may_give_up = self.run.scope() == Scope::Stack && may_share;
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
         // The index contains only hashes, so the state decides. For a shared resource, the listing's ETag is not enough: it is
         // older than the reading of the lock, and does not show when the state was written, which decides an adoption.

@@ -5,7 +5,7 @@ use ebb_engine::neighbours::NeighbourVerdict;
 use ebb_engine::older_cdkd::taken_over::{Suspects, has_chosen_name};
 use ebb_engine::{Graph, Node};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{Result, root_of};
+use ebb_model::{Result, Scope, root_of};
 use ebb_store::cdkd::stack_history::Events;
 
 use crate::neighbours::Neighbourhood;
@@ -22,7 +22,7 @@ pub(crate) async fn find(
     let mut buckets: Vec<&Node> = graph.nodes().iter().filter(|node| has_chosen_name(&node.row)).collect();
     buckets.retain(|node| !neighbours.retained_before.contains(&node.id));
     let all_events;
-    let events = if at.run.is_of_leftovers() && !buckets.is_empty() {
+    let events = if at.run.scope() == Scope::Leftovers && !buckets.is_empty() {
         all_events = Events::after(at.bucket, &at.run.key().sibling(root_of(&at.run.stack)), "").await?;
         &all_events
     } else {

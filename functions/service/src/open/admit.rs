@@ -4,7 +4,7 @@
 //! hand. Renewing and releasing a lock need no such check, because a changed parameter must not leave a stack locked.
 
 use ebb_engine::Guardrails;
-use ebb_model::{Refusal, Request, Result, Run, RunError, RunResult};
+use ebb_model::{Refusal, Request, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::runs::requested_run;
 use ebb_store::cdkd::state_file;
 use ebb_store::keeps::check_kept;
@@ -89,7 +89,7 @@ async fn check_request(run: &Run, teardown: &Teardown<'_>, deps: &PlannerDeps) -
 /// stacks.
 async fn check_state(run: &Run, deps: &PlannerDeps) -> Result<()> {
     let (bucket, key) = (deps.services.accounts.bucket(run).await?, run.key());
-    if run.is_of_leftovers() {
+    if run.scope() == Scope::Leftovers {
         return leftovers::check_stack(&*bucket, &*deps.services.clock, run, &deps.guardrails).await.map(drop);
     }
     let state = state_file::read_accepting(&*bucket, &key, deps.guardrails.schemas);

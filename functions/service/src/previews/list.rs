@@ -12,7 +12,7 @@ use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::failures::Failures;
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Millis, Result, StackRef};
+use ebb_model::{Millis, Result, Scope, StackRef};
 use ebb_store::leftovers::{StackList, unusable};
 use ebb_store::saving::is_saved_stack;
 use ebb_store::{previews, try_at_once};
@@ -104,7 +104,7 @@ impl Reader<'_> {
     }
 
     async fn failures(&self) -> Result<Failures> {
-        let object = self.site.bucket.get(&Failures::key_in(&self.site.prefix, false)).await?;
+        let object = self.site.bucket.get(&Failures::key_in(&self.site.prefix, Scope::Stack)).await?;
         Ok(object.and_then(|object| Failures::parse(&object.body)).unwrap_or_default())
     }
 

@@ -10,10 +10,10 @@ use ebb_engine::older_cdkd::hidden_protection::note_of_hidden_protection;
 use ebb_engine::sweep::leftovers::choice_in_words;
 use ebb_engine::sweep::select::ByItself;
 use ebb_engine::sweep::terms::unmatched_everywhere;
-use ebb_engine::sweep::{Chosen, Location, Sweep, leftovers};
+use ebb_engine::sweep::{Chosen, Location, Sweep};
 use ebb_model::text::count;
 use ebb_model::time::words::age;
-use ebb_model::{Millis, Result, RunResult, StackRef, text};
+use ebb_model::{Millis, Result, RunResult, Scope, StackRef, text};
 use ebb_render::list::last_teardown_in_short;
 use ebb_store::at_once;
 
@@ -73,7 +73,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     let mut staying = Vec::new();
     let mut too_old = Vec::new();
     // A list in which all is saved has no exclusion to ask.
-    let mut may_delete_more = start.sweep.is_of_leftovers() && start.may_delete(ByItself::NeedsMore);
+    let mut may_delete_more = start.sweep.scope() == Scope::Leftovers && start.may_delete(ByItself::NeedsMore);
     let choices = match &preview.refusal {
         Some(refusal) => Err(refusal.clone()),
         None => start.choices(|_| !start.is_of_nested_stack(), deps).await,
@@ -100,7 +100,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     if start.notice > 0 {
         lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
     }
-    let before_count = leftovers::words_before_count(&start.sweep.options);
+    let before_count = start.sweep.options.scope().before_stack();
     if start.sweep.dry_run {
         lines.push("It starts a dry run, which deletes nothing.".to_owned());
         preview.deletes.clear();
@@ -142,7 +142,7 @@ fn unmatched(sweep: &Sweep, choices: &[Choice]) -> Vec<String> {
 async fn open_failures(sweep: &Sweep, choices: &[Choice], deps: &OverviewDeps) -> Vec<Failures> {
     let chosen =
         |choice: &Choice| Vec::from_iter(choice.selection.iter().flat_map(|one| &one.chosen).map(|one| one.stack.clone()));
-    let names = if sweep.is_of_leftovers() { Vec::new() } else { Vec::from_iter(choices.iter().flat_map(chosen)) };
+    let names = if sweep.scope() == Scope::Leftovers { Vec::new() } else { Vec::from_iter(choices.iter().flat_map(chosen)) };
     if names.is_empty() {
         return vec![Failures::new(); choices.len()];
     }

@@ -6,7 +6,7 @@ use ebb_engine::sweep::select::ByItself;
 use ebb_engine::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::id::nesting;
-use ebb_model::{Millis, Request, Result, RunResult, text};
+use ebb_model::{Millis, Request, Result, RunResult, Scope, text};
 
 use crate::forecast::{Choice, Forecaster};
 use crate::overview::OverviewDeps;
@@ -107,7 +107,7 @@ impl Start {
     pub(super) fn may_delete(&self, by_itself: ByItself) -> bool {
         let Some(request) = &self.request else { return false };
         // Retaining one leftover lets no other one be deleted.
-        let retains = !request.retain_resources.is_empty() && !self.sweep.is_of_leftovers();
+        let retains = !request.retain_resources.is_empty() && self.sweep.scope() == Scope::Stack;
         let names_more = retains || !request.goes_with.is_empty();
         match by_itself {
             ByItself::Leaves => false,

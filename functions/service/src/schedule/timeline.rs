@@ -15,7 +15,7 @@ use ebb_api::list::Next;
 use ebb_engine::sweep::select::{ByItself, Problem};
 use ebb_engine::sweep::{Location, Sweep};
 use ebb_model::time::words::in_utc;
-use ebb_model::{ListedObject, Millis, Result, RunError, RunResult, StackRef, text};
+use ebb_model::{ListedObject, Millis, Result, RunError, RunResult, Scope, StackRef, text};
 
 use super::fates::{Fates, left_because};
 use super::start::{Start, lateness};
@@ -193,7 +193,7 @@ impl<'a> Timeline<'a> {
     async fn track<'s>(&mut self, stored: &'s StoredSchedule, subjects: Subjects) -> Result<Option<Track<'s>>> {
         let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
         let start = Start::at(now, &stored.definition, self.deps);
-        let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.is_of_leftovers());
+        let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.scope() == Scope::Leftovers);
         if let Ok(start) = &start
             && let Some(nested) = start.nested_stack()
             && !start.sweep.dry_run
@@ -325,7 +325,7 @@ impl<'a> Timeline<'a> {
                 (RehearsedFate::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
                 (verdict, _) if start.may_delete(by_itself(&verdict)) => {
                     // A list that could not be judged has no entry, and must not be taken for its stack.
-                    if self.assumes_most && subject.entry.is_some() == start.sweep.is_of_leftovers() {
+                    if self.assumes_most && subject.entry.is_some() == (start.sweep.scope() == Scope::Leftovers) {
                         self.remove_at(subject.clone(), at);
                     }
                     self.fates.may_delete(subject, name, at);

@@ -26,7 +26,7 @@ use ebb_engine::retention::chosen::ChosenLeftovers;
 use ebb_engine::stored::record::{Exports, Remains};
 use ebb_engine::{Graph, Guardrails, Node};
 use ebb_model::cdkd::state::Journal;
-use ebb_model::{Refusal, Result, Run, RunError, text};
+use ebb_model::{Refusal, Result, Run, RunError, Scope, text};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::cdkd::state_file::StateFile;
@@ -102,7 +102,7 @@ pub(crate) async fn survey_without(
     gone: &Gone,
 ) -> Result<Option<Survey>> {
     let Some(mut survey) = Box::pin(for_refusals(at, guardrails, region_given, gone)).await? else { return Ok(None) };
-    if !at.run.is_of_leftovers() {
+    if at.run.scope() == Scope::Stack {
         Box::pin(retainers::add(at, survey.graph.nodes(), &mut survey.found.verdict)).await?;
         survey.found.verdict.add_marked(&survey.marks);
     }
@@ -117,7 +117,7 @@ pub(crate) async fn for_refusals(
     region_given: bool,
     gone: &Gone,
 ) -> Result<Option<Survey>> {
-    if at.run.is_of_leftovers() {
+    if at.run.scope() == Scope::Leftovers {
         return Box::pin(only_leftovers::survey(at, guardrails, gone)).await;
     }
     // Both at the same time: the list of the neighbours does not depend on the stack.

@@ -8,7 +8,7 @@ use ebb_engine::marks::graph_with_holders;
 use ebb_engine::needs::graph_with_named_needs;
 use ebb_engine::waves::disposition;
 use ebb_engine::{Graph, Node, RunRecord};
-use ebb_model::{Result, StateDoc};
+use ebb_model::{Result, Scope, StateDoc};
 use ebb_store::record::reconcile::Files;
 
 /// The states of a run, by stack.
@@ -23,7 +23,7 @@ pub(crate) fn with_all_needs(graph: Graph, record: &RunRecord) -> Result<Graph> 
 
 /// The graph of the resources that the run has not deleted yet. `files` must match the record.
 pub(crate) fn graph(record: &RunRecord, files: &Files) -> Result<Graph> {
-    if record.run.is_of_leftovers() {
+    if record.run.scope() == Scope::Leftovers {
         return graph::graph(&record.traces.listed, &files.lives, &record.run);
     }
     let mut nodes = Node::all(states(files));

@@ -34,7 +34,7 @@ async fn find_earlier(sweep: &Sweep, services: &Services, guardrails: &Guardrail
     let mut others = services.executions.running_in_same_machine(&sweep.execution).await?;
     others.retain(|other| *other != sweep.execution);
     let mut others = running_sweeps(others, services, guardrails).await?;
-    others.retain(|other| other.notice_until.is_some_and(|at| at < until) && other.is_of_leftovers() == sweep.is_of_leftovers());
+    others.retain(|other| other.notice_until.is_some_and(|at| at < until) && other.scope() == sweep.scope());
     Ok(others)
 }
 

@@ -9,7 +9,7 @@ use ebb_engine::sweep::payload::{SelectRequest, Selected};
 use ebb_engine::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_engine::sweep::{BucketLocation, Location, Selection, Sweep, Tree};
 use ebb_engine::waves::LeftoverFates;
-use ebb_model::{Bucket, Caller, Millis, Result, RunResult, StackRef, WarningKind};
+use ebb_model::{Bucket, Caller, Millis, Result, RunResult, Scope, StackRef, WarningKind};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged;
 use ebb_store::bucket::if_unchanged::ChangeError;
@@ -124,7 +124,7 @@ pub(crate) async fn examine(
 ) -> Result<Examined> {
     let location = location_of(sweep, n)?;
     let earlier = earlier::read(sweep, n, bucket, &*deps.services.clock);
-    if sweep.is_of_leftovers() {
+    if sweep.scope() == Scope::Leftovers {
         return Box::pin(super::leftovers::select(sweep, n, found, &earlier.await?, bucket, purpose, deps)).await;
     }
     let (earlier, listed) = tokio::join!(earlier, listing(bucket, &location.prefix, deps));

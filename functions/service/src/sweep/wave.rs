@@ -11,7 +11,7 @@ use ebb_engine::migrate;
 use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_engine::sweep::{Location, Sweep};
-use ebb_model::{Bucket, Millis, Result, RunError, RunResult, StackKey};
+use ebb_model::{Bucket, Millis, Result, RunError, RunResult, Scope, StackKey};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged;
 use ebb_store::bucket::if_unchanged::ChangeError;
@@ -125,7 +125,8 @@ async fn check_and_start(
     }
     checks.extend(closed.into_iter().map(|(n, refusal)| (n, Err(refusal))));
     // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
-    let may_wait = |row: &&GroupRow| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
+    let may_wait =
+        |row: &&GroupRow| !sweep.dry_run && sweep.scope() == Scope::Stack && !row.is_repeated && checks[&row.n].is_ok();
     let asked: Vec<&GroupRow> = rows.into_iter().filter(may_wait).collect();
     let answers = new_neighbours::ask(&group, &asked, &round.checked, sweep, location, bucket, deps).await;
     let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();

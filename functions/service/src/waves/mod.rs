@@ -20,7 +20,7 @@ use ebb_api::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, RunRecord, waves};
-use ebb_model::{Bucket, Caution, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult};
+use ebb_model::{Bucket, Caution, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;
@@ -182,7 +182,7 @@ impl Planner<'_> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
         // A run of leftovers would delete what the earlier runs have left before anyone has seen it.
-        let ends_earlier = first && !self.run.dry_run && !self.run.is_of_leftovers();
+        let ends_earlier = first && !self.run.dry_run && self.run.scope() == Scope::Stack;
         let unended = async { if ends_earlier { record::unended(self.bucket, self.run).await } else { Ok(Vec::new()) } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.

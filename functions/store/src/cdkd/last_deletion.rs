@@ -5,7 +5,7 @@ use std::fmt;
 use ebb_engine::migrate;
 use ebb_model::cdkd::keys::own_folder;
 use ebb_model::time::words;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunResult, StackKey, Version, text};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunResult, Scope, StackKey, Version, text};
 
 use crate::{keys_under, try_at_once};
 
@@ -42,7 +42,7 @@ pub async fn last_deletion(bucket: &dyn Bucket, run: &Run) -> Option<Deletion> {
             ended if matches!(ended.result, RunResult::Deleted | RunResult::Empty) => {
                 return Some(Deletion { at: ended.at, region: record.run.region, run_id: record.run.run_id });
             }
-            _ if record.run.is_of_leftovers() => {}
+            _ if record.run.scope() == Scope::Leftovers => {}
             ended if record.run.dry_run || ended.result == RunResult::NothingToDo => {}
             // The stack outlived this run, so somebody else has deleted it.
             _ => return None,

@@ -6,7 +6,7 @@ use ebb_engine::{RunRecord, migrate};
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::request::PlanName;
 use ebb_model::text::digest;
-use ebb_model::{Bucket, Refusal, Result, Run, RunResult, StackKey};
+use ebb_model::{Bucket, Refusal, Result, Run, RunResult, Scope, StackKey};
 
 use crate::cdkd::{journal, state_file};
 use crate::record::reconcile::Files;
@@ -44,7 +44,7 @@ async fn read_one(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<RunRecor
     let key = StackKey::new(&run.prefix, stack, region);
     let is_meant = |plan: &RunRecord| {
         let has_plan = plan.ended.as_ref().is_some_and(|ended| ended.result == RunResult::DryRun);
-        has_plan && plan.run.key() == key && !plan.run.is_of_leftovers()
+        has_plan && plan.run.key() == key && plan.run.scope() == Scope::Stack
     };
     let object = bucket.get(&key.run_record(id)).await?;
     object.and_then(|object| migrate::run_record(&object.body).ok()).filter(is_meant).ok_or_else(not_valid)

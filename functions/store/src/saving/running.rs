@@ -7,7 +7,7 @@ use ebb_engine::lock::{LockInfo, Reading};
 use ebb_engine::saving::{RunningTeardown, SavedData};
 use ebb_engine::{Node, RunRecord, migrate};
 use ebb_model::request::saving::Risk;
-use ebb_model::{Result, StackKey, run_id, text};
+use ebb_model::{Result, Scope, StackKey, run_id, text};
 use futures::future::try_join;
 
 use super::Saver;
@@ -91,7 +91,7 @@ impl Saver<'_> {
             Some(record) => record.traces.listed.entries.clone(),
             None => leftovers::read(self.bucket, &stack).await?.entries.into_iter().map(|entry| (entry.key(), entry)).collect(),
         };
-        if record.as_ref().is_some_and(|record| record.run.is_of_leftovers()) {
+        if record.as_ref().is_some_and(|record| record.run.scope() == Scope::Leftovers) {
             nodes.clear();
         }
         Ok(RunningTeardown { stack, is_open: lock.is_open(), record, nodes, entries })

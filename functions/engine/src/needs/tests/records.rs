@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use ebb_model::Run;
 use serde_json::json;
 
+use crate::Status;
 use crate::graph::testing::graph;
 use crate::marks::key_holders::key_holders;
 use crate::stored::mark::HolderKind;
-use crate::stored::record::{DeleteRecord, Shared, SharedStage, StayRecord};
+use crate::stored::record::{Shared, SharedStage};
 use crate::waves::begin;
-use crate::{ResourceRecord, RunRecord, Status};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 

@@ -20,7 +20,7 @@ pub use candidate::Candidate;
 use ebb_model::cause::warning::{Warning, WarningKind, WarningKinds, Warnings};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
-use ebb_model::{Caution, Code, Millis, Run, RunError, RunResult, text};
+use ebb_model::{Caution, Code, Millis, Run, RunError, RunResult, Scope, text};
 pub use key_use::KeyUse;
 pub use listed::{LeftoversOfRun, Whole};
 pub use log_group::{LogGroup, WhyLogsStay};
@@ -244,7 +244,7 @@ impl RunRecord {
 
     /// Whether `row` is a leftover that was gone before this run. The run neither deletes nor retains it, and removes its entry.
     pub fn has_found_gone(&self, row: &ResourceRecord) -> bool {
-        self.run.is_of_leftovers() && row.status == Status::Retained && !row.is_retained()
+        self.run.scope() == Scope::Leftovers && row.status == Status::Retained && !row.is_retained()
     }
 
     /// Counts the resources by result, without the leftovers that were gone before the run.

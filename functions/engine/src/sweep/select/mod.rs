@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::id::nesting;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::glob;
-use ebb_model::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, text};
+use ebb_model::{Millis, Result, RunError, RunResult, Scope, StackRef, WarningKind, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 
 use super::conditions::ReadStack;
@@ -313,7 +313,8 @@ pub(crate) fn settle_links(
 
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
     // Lists that are only asked about take the room that is left.
-    let is_idle = |n: usize| sweep.is_of_leftovers() && forecasts.get(&n).is_some_and(|forecast| forecast.resources == 0);
+    let is_idle =
+        |n: usize| sweep.scope() == Scope::Leftovers && forecasts.get(&n).is_some_and(|forecast| forecast.resources == 0);
     let in_order = stack_order::sorted(&nodes, &kept, |n| (is_idle(n), earlier.rank(&trees[n]), n));
     let position: BTreeMap<usize, usize> = in_order.iter().enumerate().map(|(at, n)| (*n, at)).collect();
     let after = |n: usize| {
@@ -324,7 +325,7 @@ pub(crate) fn settle_links(
     let companions = together::companions(&reads, &cycles, &position);
     let needs = BTreeSet::from_iter(needs);
     let grants = edges(|hold| *hold == Hold::AccessOfProducer);
-    let by_pushes = (select.counts_pushes() && !sweep.is_of_leftovers()).then(|| select.clone());
+    let by_pushes = (select.counts_pushes() && sweep.scope() == Scope::Stack).then(|| select.clone());
     let chosen = in_order.iter().zip(after).zip(companions).map(|((&n, after), goes_with)| {
         let before = after.iter().filter(|at| !strong.contains(&(in_order[**at], n)));
         let needed_by = before.chain(goes_with.iter().filter(|at| needs.contains(&(in_order[**at], n)))).copied().collect();

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::RunResult;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::fit::{More, fit, limit, shorten_longest};
+use ebb_model::{RunResult, Scope};
 use serde::{Deserialize, Serialize};
 
 use super::Sweep;
@@ -420,7 +420,7 @@ fn result(dry_run: bool, counts: &Counts, unreadable: usize) -> RunResult {
 /// Turns `Deleted` into `LeftoversDeleted` for a sweep of leftovers. No program may take a sweep of leftovers for one that has
 /// deleted stacks.
 fn named(sweep: &Sweep, result: RunResult) -> RunResult {
-    if sweep.is_of_leftovers() && result == RunResult::Deleted { RunResult::LeftoversDeleted } else { result }
+    if sweep.scope() == Scope::Leftovers && result == RunResult::Deleted { RunResult::LeftoversDeleted } else { result }
 }
 
 /// Returns the error of the first location that could not be read, or `Error` if its name is not that of a known failure.
@@ -448,7 +448,7 @@ impl Plans {
         let planned = || stacks.iter().filter(|stack| stack.result == StackEnd::Teardown(RunResult::DryRun));
         let count = |outlook| planned().filter(|stack| stack.plan.outlook == Some(outlook)).count();
         let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
-        let idle = if sweep.is_of_leftovers() { planned().filter(is_idle).count() } else { 0 };
+        let idle = if sweep.scope() == Scope::Leftovers { planned().filter(is_idle).count() } else { 0 };
         Plans {
             refused: count(Outlook::Refused),
             partly: count(Outlook::Partly),

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use ebb_model::text::count;
-use ebb_model::{RequestOption, RunResult, text};
+use ebb_model::{RequestOption, RunResult, Scope, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Counts, Excluded, LocationReport, Plans};
 use crate::sweep::select::Problem;
-use crate::sweep::{Sweep, leftovers, stuck};
+use crate::sweep::{Sweep, stuck};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
 
@@ -29,9 +29,9 @@ impl MessageParts {
     /// Puts the results of a sweep into words. `unreadable` are the locations that could not be read.
     pub(super) fn new(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> Self {
         let mut parts = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
-        if counts.chosen > 0 && sweep.is_of_leftovers() {
+        if counts.chosen > 0 && sweep.scope() == Scope::Leftovers {
             let first = if parts.subject.is_empty() { &mut parts.results } else { &mut parts.subject };
-            first.insert_str(0, leftovers::words_before_count(&sweep.options));
+            first.insert_str(0, sweep.options.scope().before_stack());
             parts.notes.push(REST.to_owned());
         }
         parts.notes.extend(sweep.age_in_words().map(|age| format!("the sweep takes only what is older than {age}")));

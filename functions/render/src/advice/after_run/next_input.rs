@@ -4,7 +4,7 @@ use ebb_engine::RunRecord;
 use ebb_engine::guardrails::DENIABLE;
 use ebb_engine::outcome::NextInput;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
-use ebb_model::{Request, Run, RunResult, Target, WarningKind, text};
+use ebb_model::{Request, Run, RunResult, Scope, Target, WarningKind, text};
 
 /// The last request with more options, or more retained resources. It never has `confirmResources` and `deleteRetained`. Without
 /// them a teardown deletes less, and without `retainResources` it would delete more.
@@ -50,7 +50,7 @@ impl<'a> NextRequest<'a> {
 
     /// Returns `the leftovers` or `the stack`, for the effect of an input.
     pub(super) fn subject(&self) -> &'static str {
-        if self.run.is_of_leftovers() { "the leftovers" } else { "the stack" }
+        if self.run.scope() == Scope::Leftovers { "the leftovers" } else { "the stack" }
     }
 
     /// Returns the confirmed input with the label `effect`, without `goesWith` and the external ID. Returns `None` if a name in

@@ -25,7 +25,7 @@ use ebb_engine::sweep::summary::LocationOutcome;
 use ebb_engine::sweep::terms::Term;
 use ebb_engine::sweep::{BucketLocation, Location, Sweep, Tree};
 use ebb_engine::waves::LeftoverFates;
-use ebb_model::{Bucket, Millis, Refusal, Result, Run, RunError, StackRef};
+use ebb_model::{Bucket, Millis, Refusal, Result, Run, RunError, Scope, StackRef};
 use ebb_store::at_once;
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::leftovers::still_left::StillLeft;
@@ -74,7 +74,7 @@ struct ListOfStack {
 
 /// Gives a choice among leftovers up before Lambda would. What it has noted so far stays valid, as after a crash.
 pub(crate) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future<Output = Result<T>>) -> Result<T> {
-    if !sweep.is_of_leftovers() {
+    if sweep.scope() == Scope::Stack {
         return choice.await;
     }
     // It is refused like any sweep of too many stacks. Only the result and the message of a location reach a person.
@@ -157,7 +157,7 @@ pub(super) async fn renew_stuck(sweep: &Sweep, outcome: &mut LocationOutcome, bu
     let (Some((selection, groups)), Some(found)) = (&mut outcome.read, &outcome.selected.bucket_location) else { return Ok(()) };
     let location = location_of(sweep, n)?;
     let rows = groups.iter().flat_map(|group| &group.stacks);
-    let has_list = |result: &StackResult| sweep.is_of_leftovers() || !result.still_in_aws.is_empty();
+    let has_list = |result: &StackResult| sweep.scope() == Scope::Leftovers || !result.still_in_aws.is_empty();
     let has_run = rows.filter(|row| row.result.as_ref().is_some_and(|result| !result.is_spared() && has_list(result)));
     let runs: Vec<Run> = has_run
         .map(|row| Run {

@@ -18,7 +18,7 @@ use ebb_model::cdkd::identity::identity_hashes;
 use ebb_model::cdkd::unique_id::differ;
 use ebb_model::id::execution::{is_run_id, run_id};
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Current, Millis, Row, Run, StackKey, root_of};
+use ebb_model::{Current, Millis, Row, Run, Scope, StackKey, root_of};
 use serde_json::Value;
 
 use super::Meaning;
@@ -321,7 +321,7 @@ impl Holder {
     fn waits_for_leftovers(&self, run: &Run) -> bool {
         let is_retained_database =
             self.kind == HolderKind::Resource && self.leaves_copies() && self.found_as != FoundAs::Deployed;
-        is_retained_database && !run.is_of_leftovers()
+        is_retained_database && run.scope() == Scope::Stack
     }
 
     /// Says whether AWS may be able to tell this run that the need has ended.
