@@ -92,6 +92,8 @@ const FROM_BUCKET: &[OwnCause] = &[
     OwnCause::Doubt,
     OwnCause::NeededByData,
     OwnCause::BucketKey,
+    // The last three can have retained another such resource.
+    OwnCause::NeededBySurvivor,
 ];
 
 /// These causes apply in each plan. All checks come before the first delete, so a dry run shows what they retain.
@@ -231,5 +233,11 @@ impl<'a> Evidence<'a> {
 pub(crate) fn apply_answers(state: &mut IndexedRun<'_>, answers: Answers<'_>) -> bool {
     let found = answers.results.iter().filter_map(|result| Some((result.id.clone(), result.other_copies?)));
     state.record.traces.other_copies.extend(found);
-    Evidence { answers, ..Evidence::from_neighbours(&NeighbourVerdict::default()) }.write_all(FROM_AWS, state).has_retained
+    let no_neighbours = NeighbourVerdict::default();
+    let evidence = Evidence { answers, ..Evidence::from_neighbours(&no_neighbours) };
+    let has_retained = evidence.write_all(FROM_AWS, state).has_retained;
+    if has_retained {
+        evidence.write_all(&[OwnCause::NeededBySurvivor], state);
+    }
+    has_retained
 }

@@ -1,12 +1,13 @@
 //! Tests which needs a teardown writes down, and that every mark of a need is read by one rule.
 
-use ebb_engine::Status;
+use ebb_api::payload::PlanNext;
+use ebb_engine::{Status, Task, TaskOutcome, TaskResult};
 use ebb_model::cdkd::keys::needed_key;
-use ebb_model::{BucketErrorKind, Run};
+use ebb_model::{BucketErrorKind, Code, Preflight, Run};
 use serde_json::{Value, json};
 
 use super::{KEY, NEW_KEY, NOTHING, delete_retained, key, leave_table};
-use crate::testing::Fixture;
+use crate::testing::{Fixture, Segment};
 use crate::tests::scene::{TABLE, deleted, deploy, row, run_of, tear_down, tear_down_while};
 
 const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:db-AbC123";
@@ -199,5 +200,32 @@ async fn an_alias_of_another_region_holds_nothing_here() {
         let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": KEY}), &["Key"]);
         deploy(&fixture, "Keys", json!({"Key": key(KEY), "Alias": alias}));
         assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), expected, "{named}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_key_stays_with_a_table_that_is_retained_for_a_doubt_during_the_check() {
+    for (is_in_doubt, expected) in [(true, &[][..]), (false, &["Key", "Table"])] {
+        let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
+        leave_table(&fixture, "Orders", KEY).await;
+        deploy(&fixture, "B", json!({"Key": key(KEY), "Table": table("Orders", NEW_KEY)}));
+        let run = delete_retained("B");
+        fixture.put_lock(&run.key(), &run, None);
+        let mut segment = Segment::new(&fixture, run.clone());
+        let mut answer = segment.plan().await;
+        while answer.next != PlanNext::Finish {
+            let outcome = |task: &Task| match task.is_preflight() {
+                true if is_in_doubt && task.id == "B/Table" => TaskOutcome::Checked(Preflight::Refuses {
+                    reason: Code::Retained,
+                    message: "CloudFormation is importing it".to_owned(),
+                }),
+                true => TaskOutcome::Checked(Preflight::Clear),
+                false => TaskOutcome::Deleted,
+            };
+            segment.request.results =
+                answer.tasks.iter().map(|task| TaskResult::new(&task.id, task.step, outcome(task))).collect();
+            answer = segment.plan().await;
+        }
+        assert_eq!(deleted(&fixture.record(&run)), expected, "{is_in_doubt}");
     }
 }
