@@ -177,7 +177,11 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();
     assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (2, 3, 26, 5, 6), "{lock:#?}");
-    assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (150, 210, 450), "{lock:#?}");
+    assert_eq!(
+        [lock.first_plan_time, lock.wave_time, lock.finish_time].map(|time| time.as_millis()),
+        [150, 210, 450],
+        "{lock:#?}"
+    );
     // The first wave that trims the state takes its exports out of the index, once in each of the two measured runs.
     assert_eq!((lock.idle_writes, lock.lists), (0, 2), "{lock:#?}");
     let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();

@@ -17,8 +17,8 @@ use ebb_engine::stored::record::RECORD_VERSION;
 use ebb_engine::{Guardrails, RunRecord, migrate};
 use ebb_model::aws::Services;
 use ebb_model::{
-    Bucket, Context, Current, DeleteError, ExecutionArn, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunResult,
-    When, run_id,
+    Bucket, Context, Current, DeleteError, ExecutionArn, Instant, Preflight, Progress, Provider, Put, Resource, Run, RunError,
+    RunResult, When, run_id,
 };
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use ebb_worker::ProviderFactory;
@@ -119,7 +119,7 @@ impl Upgraded {
     async fn new(release: &str) -> Self {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("released/{release}/unfinished"));
         let machine: Value = serde_json::from_slice(&fs::read(folder.join("machine.json")).unwrap()).unwrap();
-        let clock = Arc::new(VirtualClock::starting_at(machine["now"].as_u64().unwrap()));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::from_json(&machine["now"]).unwrap()));
         let bucket = Arc::new(MemoryBucket::versioned("cdkd-state-000000000000", clock.clone()));
         for file in files(&folder.join("bucket")) {
             let key = file.strip_prefix(folder.join("bucket")).unwrap().to_str().unwrap();
@@ -144,7 +144,7 @@ impl Upgraded {
     /// Waits until the lock has expired, does what the state machines do for a plain request, and returns the output.
     async fn tear_down_again(&self) -> Value {
         let clock = &*self.services.clock;
-        clock.sleep(Duration::from_millis(2 * TTL)).await;
+        clock.sleep(2 * TTL).await;
         let (execution, timestamp) = (format!("{}-again", self.run.execution), clock.now());
         let Run { account, bucket, bucket_region, prefix, stack, region, .. } = self.run.clone();
         let (run_id, owner) = (run_id(&execution, timestamp), ExecutionArn::parse(&execution).unwrap().owner());

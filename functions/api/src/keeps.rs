@@ -1,17 +1,19 @@
 //! The requests that keep and release a stack. The lock-keeper carries them out, because it can reach every account.
 
+use std::time::Duration;
+
 use ebb_engine::keeps::Kept;
 pub use ebb_engine::keeps::NO_REASON;
 use ebb_model::request::input::require;
 use ebb_model::time::date::{NoDate, end_of};
-use ebb_model::time::duration::HOUR;
-use ebb_model::{Millis, Result, StackRef};
+use ebb_model::time::days;
+use ebb_model::{Instant, Result, StackRef};
 use serde::{Deserialize, Serialize};
 
 use super::query::Place;
 
 /// The longest keep: a year. A guardrail keeps a stack for good.
-pub const MAX_KEEP: Millis = 366 * 86_400_000;
+pub const MAX_KEEP: Duration = days(366);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -19,10 +21,11 @@ pub struct KeepRequest {
     pub place: Place,
     pub stack: StackRef,
     /// For how long, from now on. The clock of the caller may be wrong.
-    pub ms: Millis,
+    #[serde(rename = "ms", with = "ebb_model::time::in_millis")]
+    pub length: Duration,
     /// The end, if a person has named a date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
     pub who: String,
     pub why: String,
 }
@@ -31,34 +34,34 @@ impl KeepRequest {
     /// Refuses a keep with an invalid place or stack, a time out of range, or a `who` or `why` that is empty or too long.
     pub fn check(&self) -> Result<()> {
         self.place.check_stack(&self.stack.stack, Some(&self.stack.region))?;
-        KeepRequest::check_terms(self.ms, self.until, &self.who, &self.why)
+        KeepRequest::check_terms(self.length, self.until, &self.who, &self.why)
     }
 
     /// Refuses a keep of over a year, or of under an hour without `until`, and a `who` or `why` that is empty or too long.
-    pub(crate) fn check_terms(ms: Millis, until: Option<Millis>, who: &str, why: &str) -> Result<()> {
+    pub(crate) fn check_terms(length: Duration, until: Option<Instant>, who: &str, why: &str) -> Result<()> {
         // A week in seconds would last ten minutes. With `until`, the command sends the time that is left, however short.
-        let rule = format_args!("is in milliseconds, and must be at least an hour: write {HOUR} or more, or add `until`");
-        require(ms >= HOUR || until.is_some(), "ms", rule)?;
-        require((1..=MAX_KEEP).contains(&ms), "ms", "must be a time of at most a year")?;
+        let rule = "is in milliseconds, and must be at least an hour: write 3600000 or more, or add `until`";
+        require(length >= Duration::from_hours(1) || until.is_some(), "ms", rule)?;
+        require(!length.is_zero() && length <= MAX_KEEP, "ms", "must be a time of at most a year")?;
         require((1..=100).contains(&who.trim().chars().count()), "who", "must have 1 to 100 characters")?;
         require((1..=300).contains(&why.trim().chars().count()), "why", "must have 1 to 300 characters")
     }
 
     /// Returns the keep, by the clock of the app. It refuses an end that is over, or more than a year away.
-    pub fn kept(&self, now: Millis) -> Result<Kept> {
-        let until = self.until.unwrap_or(now + self.ms);
+    pub fn kept(&self, now: Instant) -> Result<Kept> {
+        let until = self.until.unwrap_or(now + self.length);
         require(is_ahead(until, now), "until", "must be in the future, and at most a year from now")?;
         Ok(Kept::new(until, &self.who, &self.why, now))
     }
 }
 
 /// Says whether `until` is in the future, and at most a year from `now`.
-fn is_ahead(until: Millis, now: Millis) -> bool {
-    (1..=MAX_KEEP).contains(&until.saturating_sub(now))
+fn is_ahead(until: Instant, now: Instant) -> bool {
+    now < until && until - now <= MAX_KEEP
 }
 
 /// Reads a date as in a due tag: a day lasts to its end, in UTC unless a zone follows. The error says what to write.
-pub fn end_of_keep(date: &str, now: Millis) -> Result<Millis, String> {
+pub fn end_of_keep(date: &str, now: Instant) -> Result<Instant, String> {
     match end_of(date) {
         Ok(until) if is_ahead(until, now) => Ok(until),
         Ok(until) if until <= now => Err("that time is over: write a date in the future".to_owned()),
@@ -131,14 +134,14 @@ mod tests {
     use super::*;
 
     /// Thu, 17 Dec 2026 at 13:31 UTC.
-    const NOW: Millis = 1_797_514_260_000;
+    const NOW: Instant = Instant::from_millis(1_797_514_260_000);
     /// Fri, 18 Dec 2026 at 00:00 UTC.
-    const MIDNIGHT: Millis = 1_797_552_000_000;
+    const MIDNIGHT: Instant = Instant::from_millis(1_797_552_000_000);
 
     #[test]
     fn a_keep_until_a_day_includes_that_day() {
         for (date, end) in
-            [("2026-12-17", MIDNIGHT), ("17 Dec 2026", MIDNIGHT), ("2026-12-17T18:00+01:00", MIDNIGHT - 7 * 3_600_000)]
+            [("2026-12-17", MIDNIGHT), ("17 Dec 2026", MIDNIGHT), ("2026-12-17T18:00+01:00", MIDNIGHT - Duration::from_hours(7))]
         {
             assert_eq!(end_of_keep(date, NOW), Ok(end), "{date}");
         }
@@ -157,8 +160,15 @@ mod tests {
     #[test]
     fn a_date_counts_by_the_clock_of_the_app() {
         let stack = StackRef { stack: "Shop".into(), region: "us-east-1".into() };
-        let request = KeepRequest { place: Place::default(), stack, ms: 5, until: None, who: "Ana".into(), why: "x".into() };
-        assert_eq!(request.kept(NOW).unwrap().until, NOW + 5);
+        let request = KeepRequest {
+            place: Place::default(),
+            stack,
+            length: Duration::from_millis(5),
+            until: None,
+            who: "Ana".into(),
+            why: "x".into(),
+        };
+        assert_eq!(request.kept(NOW).unwrap().until, NOW + Duration::from_millis(5));
         let dated = KeepRequest { until: Some(MIDNIGHT), ..request };
         assert_eq!(dated.kept(NOW).unwrap().until, MIDNIGHT);
         assert!(dated.kept(MIDNIGHT).unwrap_err().message.contains("must be in the future"));

@@ -6,7 +6,7 @@ pub use ebb_engine::stored::record::PlanNext;
 use ebb_engine::sweep::payload as sweep;
 use ebb_engine::{Task, TaskResult};
 use ebb_model::request::ForceUnlockRequest;
-use ebb_model::{FailState, Millis, Run, RunResult};
+use ebb_model::{FailState, Instant, Run, RunResult};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -52,7 +52,7 @@ pub struct PlanRequest {
     pub segment: u32,
     /// The step that this segment knows.
     pub step: u64,
-    pub errors_since: Option<Millis>,
+    pub errors_since: Option<Instant>,
     #[serde(default)]
     pub results: Vec<TaskResult>,
 }
@@ -134,7 +134,7 @@ pub struct PlanAnswer {
     /// When the bucket's errors began, because of which there is no plan. Always written, because the state machine reads it.
     #[serde(default)]
     #[serialize_always]
-    pub errors_since: Option<Millis>,
+    pub errors_since: Option<Instant>,
     pub output: Option<Value>,
     #[serde(flatten)]
     pub fail: FailState,

@@ -1,12 +1,13 @@
 //! What `ebb previews` asks about the previews of a place, and what it reports of GitHub's answers.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_engine::previews::Preview;
 use ebb_engine::previews::records::{Attention, Records};
 use ebb_model::pull_request::{PullState, Repository};
 use ebb_model::request::MadeWithin;
-use ebb_model::{Millis, Options, StackRef};
+use ebb_model::{Instant, Options, StackRef};
 use serde::{Deserialize, Serialize};
 
 /// Which previews the command wants, and how much of them.
@@ -71,8 +72,9 @@ pub struct Seen {
     pub state: PullState,
     pub is_labelled: bool,
     /// How long ago the command asked GitHub. A time would depend on the clock of the machine that runs the command.
-    pub age: Millis,
-    pub grace_until: Option<Millis>,
+    #[serde(with = "ebb_model::time::in_millis")]
+    pub age: Duration,
+    pub grace_until: Option<Instant>,
     pub need: Need,
 }
 
@@ -100,12 +102,12 @@ pub struct PullRequestOfStack {
     pub repository: String,
     pub state: PullState,
     pub is_labelled: bool,
-    pub seen_at: Millis,
+    pub seen_at: Instant,
     /// Whether that is so short a time ago that it is likely to hold still.
     pub is_recent: bool,
     /// Whether the workflow's nights have reported lately.
     pub has_nights: bool,
     /// When the workflow is expected to delete the stack.
-    pub goes_at: Option<Millis>,
+    pub goes_at: Option<Instant>,
     pub attention: Option<Attention>,
 }

@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "tests")]
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_api::payload::{DeleteRequest, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::waves::{EVENT_BUDGET, MAX_TASKS, PlanContext};
@@ -11,10 +12,10 @@ use ebb_engine::{CriticalPath, Graph, Node, RunRecord, TaskOutcome, TaskResult, 
 use ebb_model::cdkd::state::MAX_BYTES;
 use ebb_model::request::saving::Saving;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS};
-use ebb_model::{CallbackContext, FailState, Layout, Reason, Run, Span, StackKey, StateDoc};
+use ebb_model::{CallbackContext, FailState, Instant, Layout, Reason, Run, Span, StackKey, StateDoc};
 use serde_json::{Value, json};
 
-const T: u64 = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 /// The most bytes that can pass between two states.
 const MAX_PAYLOAD: usize = 256 * 1024;
 
@@ -107,9 +108,9 @@ fn results(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> V
         let in_progress = n % 7 == 3 && task.callback_context.is_empty();
         let outcome = if in_progress { TaskOutcome::InProgress } else { TaskOutcome::Deleted };
         TaskResult {
-            callback_delay_ms: in_progress.then_some(0),
+            callback_delay: in_progress.then_some(Duration::ZERO),
             callback_context: in_progress.then(|| json!(n).into()),
-            ms: 800,
+            took: Duration::from_millis(800),
             ..TaskResult::new(&task.id, task.step, outcome)
         }
         .fit()
@@ -134,8 +135,8 @@ fn ten_thousand_resources_are_deleted() {
         taken = results(&record, &graph, &critical_path);
         assert!(taken.len() <= MAX_TASKS);
         match record.answer.next {
-            PlanNext::Wave => now += 1_000,
-            PlanNext::Wait => now += record.answer.seconds * 1_000,
+            PlanNext::Wave => now += Duration::from_secs(1),
+            PlanNext::Wait => now += Duration::from_secs(record.answer.seconds),
             PlanNext::Again => segment += 1,
             PlanNext::Finish => break,
             PlanNext::Stop => panic!("{:?}", record.run_error),
@@ -177,8 +178,8 @@ fn largest_wave(ids: Vec<String>) -> usize {
     let large = |task: &ebb_engine::Task| {
         let result = TaskResult {
             callback_context: Some(callback_context.clone()),
-            callback_delay_ms: Some(0),
-            ms: 60_000,
+            callback_delay: Some(Duration::ZERO),
+            took: Duration::from_mins(1),
             retry: 3,
             ..TaskResult::new(&task.id, task.step, TaskOutcome::InProgress)
         };
@@ -216,7 +217,7 @@ fn largest_wave(ids: Vec<String>) -> usize {
         tasks,
         in_one_call: true,
         seconds: None,
-        errors_since: Some(1_765_000_000_000),
+        errors_since: Some(Instant::from_millis(1_765_000_000_000)),
         output: None,
         fail: FailState::default(),
     };

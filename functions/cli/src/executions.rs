@@ -1,13 +1,14 @@
 //! Starts, finds, waits for and stops the executions of the app.
 
 use std::ops::Range;
+use std::time::Duration;
 
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_api::finished::Finished;
 use ebb_model::request::context::RequestContext;
 use ebb_model::request::{PLAN_PREFIX, name_of_command};
-use ebb_model::{ExecutionArn, Millis, Request, RunResult, run_id, text};
+use ebb_model::{ExecutionArn, Instant, Request, RunResult, run_id, text};
 use ebb_render::command::Verb;
 use serde_json::Value;
 
@@ -20,11 +21,11 @@ use crate::screen::GoesOn;
 /// The name of a sweep that no one has named.
 pub(crate) const MANUAL: &str = "manual";
 /// How long Step Functions may fail, throttle a list, or not know a new execution, before the command gives up.
-const PATIENCE: Millis = 60_000;
+const PATIENCE: Duration = Duration::from_mins(1);
 /// The most executions that one call of ListExecutions returns.
 const LONGEST_PAGE: i32 = 1000;
 /// The pause after a throttled list is random, so that the command does not always ask just after a caller that polls.
-const THROTTLE_PAUSE: Range<Millis> = 200..800;
+const THROTTLE_PAUSE_MS: Range<u64> = 200..800;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Execution {
@@ -33,14 +34,14 @@ pub(crate) struct Execution {
     /// Its request, without what an event or a notice wraps around it.
     pub(crate) request: Value,
     pub(crate) input: Value,
-    pub(crate) started_at: Millis,
+    pub(crate) started_at: Instant,
     pub(crate) end: Option<Finished>,
 }
 
 pub(crate) struct ListedExecution {
     pub(crate) arn: String,
     pub(crate) name: String,
-    pub(crate) started_at: Millis,
+    pub(crate) started_at: Instant,
 }
 
 pub(crate) struct Page {
@@ -134,7 +135,7 @@ impl Execution {
     }
 
     /// Asks Step Functions until the execution has ended. Fails at a denial, or after `PATIENCE` without an answer.
-    async fn poll_end<T: Output>(&self, app: &App, began: Millis) -> Result<Ended<T>> {
+    async fn poll_end<T: Output>(&self, app: &App, began: Instant) -> Result<Ended<T>> {
         let mut answered = began;
         loop {
             let asked_at = clock::now();
@@ -158,8 +159,8 @@ impl Execution {
 
 /// How often the command asks whether an execution has ended, after it has `waited` so long: four times a second at first, then
 /// every second, and every five seconds after ten minutes. The whole account shares the quota of DescribeExecution.
-fn status_interval(waited: Millis) -> Millis {
-    (waited / 30).clamp(250, 1_000).max(waited / 120).min(5_000)
+fn status_interval(waited: Duration) -> Duration {
+    (waited / 30).clamp(Duration::from_millis(250), Duration::from_secs(1)).max(waited / 120).min(Duration::from_secs(5))
 }
 
 /// Returns the ARN of the machine's execution with this name.
@@ -174,7 +175,7 @@ pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> 
         Err(error) if error.is("ExecutionDoesNotExist") => return Ok(None),
         answer => answer?,
     };
-    let (input, started_at) = (answer.input().unwrap_or_default(), millis(answer.start_date()));
+    let (input, started_at) = (answer.input().unwrap_or_default(), instant(answer.start_date()));
     let is_over = !matches!(answer.status(), ExecutionStatus::Running | ExecutionStatus::PendingRedrive);
     let end = is_over.then(|| Finished {
         execution: arn.to_owned(),
@@ -209,12 +210,12 @@ pub(crate) async fn page(
             Err(error) if error.is("ThrottlingException") && clock::since(began) < PATIENCE => on_throttle(),
             answer => break answer?,
         }
-        clock::sleep(fastrand::u64(THROTTLE_PAUSE)).await;
+        clock::sleep(Duration::from_millis(fastrand::u64(THROTTLE_PAUSE_MS))).await;
     };
     let executions = answer.executions().iter().map(|item| ListedExecution {
         arn: item.execution_arn().to_owned(),
         name: item.name().to_owned(),
-        started_at: millis(item.start_date()),
+        started_at: instant(item.start_date()),
     });
     Ok(Page { executions: executions.collect(), next: answer.next_token().map(str::to_owned) })
 }
@@ -229,7 +230,7 @@ fn subject(machine: Machine, request: &Value) -> &str {
     request[if machine == Machine::Sweep { "name" } else { "stack" }].as_str().unwrap_or_default()
 }
 
-/// Converts a time to milliseconds. It rounds as the app does, because the ID of a run depends on the exact start.
-fn millis(at: &DateTime) -> Millis {
-    Millis::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).unwrap_or_default()
+/// Converts a time of Step Functions. It rounds as the app does, because the ID of a run depends on the exact start.
+fn instant(at: &DateTime) -> Instant {
+    u64::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).map_or_default(Instant::from_millis)
 }

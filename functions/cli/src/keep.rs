@@ -5,6 +5,7 @@ mod find;
 mod pattern;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_api::keeps::{KeepReply, KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
 use ebb_api::leftovers::filter::LeftoverFilter;
@@ -12,7 +13,7 @@ use ebb_api::list::Stacks;
 use ebb_api::objection::KeepWish;
 use ebb_api::payload::KeeperRequest;
 use ebb_api::query::{Dates, Leftovers, Place, Question};
-use ebb_model::{Millis, StackRef, root_of};
+use ebb_model::{Instant, StackRef, root_of};
 use ebb_render::actions::{StackWords, way_to_stop, with_account};
 use ebb_render::list::warning_despite_keep;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -49,10 +50,10 @@ pub(crate) struct KeepArgs {
     named: NamedStacks,
     /// For how long: 36h, 7d, 2w
     #[arg(long = "for", value_name = "TIME", value_parser = keep_time, conflicts_with = "until")]
-    ms: Option<Millis>,
+    length: Option<Duration>,
     /// Through this day in UTC, such as 2026-11-30. It can also be a time with its zone: 2026-11-30T18:00+01:00
     #[arg(long, value_name = "DATE", value_parser = keep_date)]
-    until: Option<Millis>,
+    until: Option<Instant>,
     /// The reason, which others see when Ebb refuses their teardown
     #[arg(long, value_name = "TEXT", default_value = NO_REASON)]
     why: String,
@@ -62,13 +63,13 @@ pub(crate) struct KeepArgs {
 }
 
 /// Parses `--for`, which must be between an hour and a year.
-fn keep_time(text: &str) -> Result<Millis, String> {
-    let ms = Some(times::long(text)?).filter(|ms| (3_600_000..=MAX_KEEP).contains(ms));
-    ms.ok_or_else(|| "write at least an hour and at most a year".to_owned())
+fn keep_time(text: &str) -> Result<Duration, String> {
+    let length = Some(times::long(text)?).filter(|length| (Duration::from_hours(1)..=MAX_KEEP).contains(length));
+    length.ok_or_else(|| "write at least an hour and at most a year".to_owned())
 }
 
 /// Parses `--until` into the time at which the keep ends.
-fn keep_date(text: &str) -> Result<Millis, String> {
+fn keep_date(text: &str) -> Result<Instant, String> {
     end_of_keep(text, clock::now())
 }
 
@@ -102,15 +103,15 @@ impl NamedStacks {
 
 /// Runs `ebb keep`: keeps each named or matching stack, and returns the worst exit code.
 pub(crate) async fn keep(
-    KeepArgs { named, ms, until, why, who }: &KeepArgs,
+    KeepArgs { named, length, until, why, who }: &KeepArgs,
     global: &Global,
     screen: &Screen,
 ) -> Result<ExitCode> {
-    let ms = ms.or(until.map(|until| until.saturating_sub(clock::now())));
-    let ms = ms.ok_or_else(|| Error::invalid("say how long: add --for 7d, or --until with a date such as 2026-11-30"))?;
+    let length = length.or(until.map(|until| until - clock::now()));
+    let length = length.ok_or_else(|| Error::invalid("say how long: add --for 7d, or --until with a date such as 2026-11-30"))?;
     let route = Route::find(global, ANSWER_TIMEOUT).await?;
     let place = route.place(&named.at.place)?;
-    let wish_of = |who: String| KeepWish { stacks: named.stacks.clone(), ms, until: *until, who, why: why.clone() };
+    let wish_of = |who: String| KeepWish { stacks: named.stacks.clone(), length, until: *until, who, why: why.clone() };
     let app = match &route {
         Route::Direct(app) => app,
         Route::ByEvent(sender) => {
@@ -263,7 +264,7 @@ mod tests {
 
     #[test]
     fn a_keep_lasts_from_an_hour_to_a_year() {
-        assert_eq!(["1h", "7 days"].map(keep_time), [Ok(3_600_000), Ok(604_800_000)]);
+        assert_eq!(["1h", "7 days"].map(keep_time), [1, 168].map(Duration::from_hours).map(Ok));
         for wrong in ["3m", "120m", "3M", "0d", "7", "53w", "9999999999999w"] {
             assert!(keep_time(wrong).is_err(), "{wrong}");
         }

@@ -1,12 +1,14 @@
 //! Paces a search of the executions, so that it does not use up a quota that running teardowns need.
 
+use std::time::Duration;
+
 use ebb_api::history::{DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE};
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use crate::clock;
 
 pub(crate) struct Pace {
-    began: Millis,
+    began: Instant,
     calls: usize,
 }
 
@@ -18,7 +20,7 @@ impl Pace {
     /// Counts calls of DescribeExecution, and waits until the quota has room for more.
     pub(crate) async fn wait_after(&mut self, calls: usize) {
         self.calls += calls;
-        let due = (self.calls.saturating_sub(DESCRIBES_AT_ONCE) * 1000 / DESCRIBES_A_SECOND) as Millis;
+        let due = Duration::from_millis((self.calls.saturating_sub(DESCRIBES_AT_ONCE) * 1000 / DESCRIBES_A_SECOND) as u64);
         clock::sleep(due.saturating_sub(clock::since(self.began))).await;
     }
 }

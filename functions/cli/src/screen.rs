@@ -9,7 +9,7 @@ use std::time::Duration;
 use console::{Style, Term, measure_text_width};
 use ebb_model::text::sentence;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, RunResult};
+use ebb_model::{Instant, RunResult};
 use ebb_render::command::NextCommand;
 use ebb_render::view::ProblemGroup;
 use indicatif::{ProgressBar, ProgressStyle};
@@ -23,8 +23,8 @@ use crate::error::{Error, ExitCode, Result};
 const SHORT_INDENT: usize = 6;
 
 /// A pipe gets a line at least once a minute, because CI systems end a job that is silent.
-const LONGEST_SILENCE: Millis = 50_000;
-const TICK: Millis = 5_000;
+const LONGEST_SILENCE: Duration = Duration::from_secs(50);
+const TICK: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tone {
@@ -50,7 +50,7 @@ pub(crate) struct Screen {
     unsaved: RefCell<BTreeMap<String, Vec<ProblemGroup>>>,
     /// By the number of its [`Live`], the oldest first.
     waiting: RefCell<BTreeMap<usize, Waiting>>,
-    spoke_at: Cell<Millis>,
+    spoke_at: Cell<Instant>,
     /// Whether the last line was not empty.
     follows_text: Cell<bool>,
     warned: RefCell<HashSet<String>>,
@@ -71,7 +71,7 @@ struct Recording {
 
 /// What the command waits for.
 struct Waiting {
-    since: Millis,
+    since: Instant,
     lead: String,
     what: String,
     /// What a terminal shows of it.
@@ -283,11 +283,9 @@ impl Screen {
     }
 
     /// Returns the lines on what the command waits for, if it has no live lines and was silent for `LONGEST_SILENCE`.
-    fn sign_of_life(&self, now: Millis) -> Option<String> {
-        let is_due = self.live.borrow().is_none() && now.saturating_sub(self.spoke_at.get()) >= LONGEST_SILENCE;
-        let line = |Waiting { since, lead, what, .. }: &Waiting| {
-            format!("  after {}: {lead}{what}", duration(now.saturating_sub(*since)))
-        };
+    fn sign_of_life(&self, now: Instant) -> Option<String> {
+        let is_due = self.live.borrow().is_none() && now - self.spoke_at.get() >= LONGEST_SILENCE;
+        let line = |Waiting { since, lead, what, .. }: &Waiting| format!("  after {}: {lead}{what}", duration(now - *since));
         let lines: Vec<String> = self.waiting.borrow().values().map(line).collect();
         (is_due && !lines.is_empty()).then(|| lines.join("\n"))
     }
@@ -519,15 +517,15 @@ mod tests {
     #[test]
     fn a_pipe_learns_within_a_minute_what_the_command_waits_for() {
         let screen = Screen::new(false, false);
-        screen.spoke_at.set(0);
-        assert_eq!(screen.sign_of_life(600_000), None, "it waits for nothing, or for a person");
-        let waiting = Waiting { since: 0, lead: String::new(), what: "Choosing".into(), lines: Vec::new() };
+        screen.spoke_at.set(Instant::EPOCH);
+        assert_eq!(screen.sign_of_life(Instant::from_secs(600)), None, "it waits for nothing, or for a person");
+        let waiting = Waiting { since: Instant::EPOCH, lead: String::new(), what: "Choosing".into(), lines: Vec::new() };
         screen.waiting.borrow_mut().insert(0, waiting);
         let live = Live { screen: &screen, number: 0 };
         live.says("Waiting for the lock".into());
-        assert_eq!(screen.sign_of_life(10_000), None);
-        assert!(screen.sign_of_life(60_000 - TICK).unwrap().ends_with(": Waiting for the lock"));
+        assert_eq!(screen.sign_of_life(Instant::from_secs(10)), None);
+        assert!(screen.sign_of_life(Instant::from_secs(60) - TICK).unwrap().ends_with(": Waiting for the lock"));
         drop(live);
-        assert_eq!(screen.sign_of_life(600_000), None);
+        assert_eq!(screen.sign_of_life(Instant::from_secs(600)), None);
     }
 }

@@ -1,13 +1,12 @@
 //! Fixed data for the tests of the screens: previews with the names and the owners that real ones have.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use crate::args::{DEFAULT_APP, Global};
 use crate::clock;
 use crate::screen::Screen;
 
-pub(crate) const NOW: Millis = clock::IN_TESTS;
-pub(crate) const HOUR: Millis = 3_600_000;
+pub(crate) const NOW: Instant = clock::IN_TESTS;
 pub(crate) const ACCOUNT: &str = "123456789012";
 pub(crate) const REGION: &str = "us-east-1";
 

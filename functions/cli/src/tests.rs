@@ -4,6 +4,8 @@ mod advice;
 mod several;
 mod tidy;
 
+use std::time::Duration;
+
 use ebb_api::progress::RunProgress;
 use ebb_api::query::Leftovers;
 use ebb_engine::sweep::summary::SweepOutput;
@@ -125,12 +127,12 @@ async fn by_hand(paths: Paths) -> Screens {
     screens.terminal("the end of a preview", ANY_LENGTH, |screen| {
         for one in &all {
             assert!(one.is_row_enough(screen));
-            one.print_row(PREVIEW[2].len(), 55_000, screen);
+            one.print_row(PREVIEW[2].len(), Duration::from_secs(55), screen);
         }
         deleted::print_what_stays(&all, PREVIEW.len(), &global(), screen);
     });
 
-    crate::clock::FROZEN.set(team.now() + 2 * crate::testing::HOUR);
+    crate::clock::FROZEN.set(team.now() + Duration::from_hours(2));
     for stacks in ["Preview-1-*", PREVIEW[2]] {
         let left: Leftovers = team.ask(json!({"question": "leftovers", "place": {}, "filter": {"stacks": stacks}})).await;
         assert!(!left.leftovers.is_empty());

@@ -1,7 +1,7 @@
 //! What a widget or a button asks for. A button carries its action as JSON, and CloudWatch adds the theme and the fields that
 //! the person filled in.
 
-use ebb_model::{Millis, Result, RunResult, StackRef, is_region, is_stack_name, text};
+use ebb_model::{Instant, Result, RunResult, StackRef, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -46,7 +46,7 @@ pub(crate) enum Action {
         #[serde(flatten)]
         stack: StackRef,
         /// The end of the keep that the page has shown.
-        until: Option<Millis>,
+        until: Option<Instant>,
     },
     Save {
         #[serde(flatten)]

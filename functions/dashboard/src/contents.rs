@@ -2,6 +2,7 @@
 //! comes from the states and the marks, so every viewer may see it. It has names and types, but no values of properties.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::needs::graph_with_named_needs;
@@ -12,7 +13,7 @@ use ebb_engine::{CriticalPath, Graph, Node};
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
 use ebb_model::request::{label, short_id};
-use ebb_model::{Run, StateDoc};
+use ebb_model::{Instant, Run, StateDoc};
 use ebb_service::forecast::Forecaster;
 use ebb_service::list::root;
 use ebb_service::overview::site::Site;
@@ -33,7 +34,7 @@ const NOT_COVERED: &str = "Saving does not cover a table or a database that is r
 pub(crate) struct Contents {
     stack: StackRef,
     owner: Option<String>,
-    changed: Option<Millis>,
+    changed: Option<Instant>,
     /// The number of resources of each type, the most first.
     types: Vec<(String, usize)>,
     /// How many resources can have data, whether a teardown deletes or retains them.
@@ -47,7 +48,7 @@ pub(crate) struct Contents {
     /// The states of the stack and its nested stacks, by name.
     docs: Vec<(String, StateDoc)>,
     /// The typical time of a teardown.
-    time: Result<Millis>,
+    time: Result<Duration>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -61,10 +62,10 @@ struct ListedResource {
 
 /// Returns how long a teardown usually takes. That includes the wait for Lambda's network interfaces, if the installation may not
 /// take functions out of their VPC.
-fn usual_time(graph: &Graph, deps: &OverviewDeps) -> Millis {
+fn usual_time(graph: &Graph, deps: &OverviewDeps) -> Duration {
     let functions = functions_with_interfaces(graph, |node| node.fate.is_deleted());
     let is_late = |node: &Node| !deps.guardrails.extended_rights && functions.contains(&node.id);
-    (CriticalPath::with_late_interfaces(graph, is_late).longest() * 1000.0) as Millis
+    Duration::from_millis((CriticalPath::with_late_interfaces(graph, is_late).longest() * 1000.0) as u64)
 }
 
 impl Contents {

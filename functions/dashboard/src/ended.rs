@@ -2,6 +2,7 @@
 
 use ebb_api::history::{HistoryFilter, HistoryRun, LATEST_RUNS, RunKind};
 use ebb_api::outcome::Outcome;
+use ebb_model::Instant;
 use ebb_model::aws::links;
 use ebb_render::view::causes;
 use ebb_service::history;
@@ -30,7 +31,7 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Ma
 }
 
 /// Renders the row of a run that has ended `at` this time: its result, its cause and its links.
-fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
+fn end(run: &HistoryRun, at: Instant, widget: &Widget<'_>) -> Markup {
     let (name, place) = name(run);
     let settled = if run.is_open() { None } else { run.attention.as_ref() };
     let class = match run.outcome() {

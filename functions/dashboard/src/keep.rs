@@ -3,7 +3,7 @@
 use ebb_api::keeps::Keeping;
 use ebb_api::list::Next;
 use ebb_engine::keeps::Kept;
-use ebb_model::Arn;
+use ebb_model::{Arn, Instant};
 use ebb_render::command;
 use ebb_render::command::Ebb;
 use ebb_render::list::warning_despite_keep;
@@ -17,7 +17,6 @@ use crate::prelude::*;
 
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
 const USUAL: u64 = 7;
-const DAY: Millis = 86_400_000;
 
 /// The form, with what the person has already entered. `wrong` says what was wrong with it.
 pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Widget<'_>) -> Markup {
@@ -31,7 +30,7 @@ pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Wid
             label { "Until"
                 select name="days" {
                     @for days in DAYS {
-                        option value=(days) selected[days == chosen] { (widget.when(widget.now + days * DAY)) " (" (days) @if days == 1 { " day)" } @else { " days)" } }
+                        option value=(days) selected[days == chosen] { (widget.when(widget.now + ebb_model::time::days(days))) " (" (days) @if days == 1 { " day)" } @else { " days)" } }
                     }
                 }
             }
@@ -52,7 +51,7 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     if who.is_empty() || why.is_empty() {
         return again("enter your name and a reason, because others may ask you");
     }
-    write(stack, &Kept::new(widget.now + days * DAY, who, why, widget.now), widget, deps).await
+    write(stack, &Kept::new(widget.now + ebb_model::time::days(days), who, why, widget.now), widget, deps).await
 }
 
 /// Writes the keep, and renders the reply with a warning if a sweep still deletes the stack.
@@ -95,7 +94,12 @@ async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: 
 }
 
 /// Ends the stack's keep if it is still the one that the page has shown, which lasts `until` then, and renders the answer.
-pub(crate) async fn release(stack: &StackRef, until: Option<Millis>, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
+pub(crate) async fn release(
+    stack: &StackRef,
+    until: Option<Instant>,
+    widget: &Widget<'_>,
+    deps: &OverviewDeps,
+) -> Result<Markup> {
     let location = deps.location().await?;
     let released = keeps::release(&*location.bucket, &*deps.services.clock, &location.key(stack), Ending::Shown(until)).await;
     let released = released.map_err(|error| has_failed("the release has failed, so the stack may still be kept", &error))?;

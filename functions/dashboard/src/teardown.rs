@@ -11,7 +11,7 @@ use ebb_model::aws::links;
 use ebb_model::cause::reason::WayOut;
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
-use ebb_model::{Code, Request, RequestOption, Scope};
+use ebb_model::{Code, Instant, Request, RequestOption, Scope};
 use ebb_render::command::{Ebb, markup};
 use ebb_render::plan::page as effects_page;
 use ebb_render::view::ResultView;
@@ -23,10 +23,10 @@ use crate::prelude::*;
 use crate::widget::numbers;
 
 /// How long a call waits for the dry run. CloudWatch does not wait for ever.
-const MAX_WAIT: Millis = 8_000;
+const MAX_WAIT: Duration = Duration::from_secs(8);
 const POLL: Duration = Duration::from_millis(400);
 /// How long a plan can be followed by a teardown.
-const VALID: Millis = 3_600_000;
+const VALID: Duration = Duration::from_hours(1);
 const MAX_NAMES: usize = 10;
 
 /// Starts a dry run for the stack's present state, and renders its plan.
@@ -34,7 +34,7 @@ pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &OverviewDe
     let location = deps.location().await?;
     let state = state_file::read_accepting(&*location.bucket, &location.key(stack), deps.guardrails.schemas).await?;
     let state = state.ok_or_else(|| RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)))?;
-    let last_modified = state.doc.last_modified().unwrap_or(0);
+    let last_modified = state.doc.last_modified().unwrap_or(Instant::EPOCH);
     let request = Request { expected_last_modified: Some(last_modified), ..Request::from(stack) };
     make_plan(request, &Form::default(), widget, deps).await
 }
@@ -56,7 +56,7 @@ async fn make_plan(mut request: Request, form: &Form<'_>, widget: &Widget<'_>, d
 /// A dry run that has ended.
 struct DryRun {
     request: Request,
-    started_at: Millis,
+    started_at: Instant,
     output: RunOutput,
     view: ResultView,
 }
@@ -147,7 +147,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
     let chosen = chosen(&dry_run.request);
     let facts = [
         Some((plan.resources.to_string(), if plan.resources == 1 { "resource" } else { "resources" })),
-        plan.longest_path_seconds.map(|seconds| (roughly(seconds * 1000), "it usually takes")),
+        plan.longest_path_seconds.map(|seconds| (roughly(Duration::from_secs(seconds)), "it usually takes")),
         (guarded > 0).then(|| (guarded.to_string(), "protected, or with data")),
     ];
     Ok(html! {
@@ -298,7 +298,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     let found = read(name, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;
     let DryRun { request, started_at, output, .. } = &found;
     let made = if output.result == RunResult::DryRun { output.plan.as_ref() } else { None };
-    let Some(made) = made.filter(|made| made.id.is_some() && widget.now.saturating_sub(*started_at) <= VALID) else {
+    let Some(made) = made.filter(|made| made.id.is_some() && widget.now - *started_at <= VALID) else {
         return Err(refuse("the plan is too old. Press Tear down in the list again"));
     };
     let mut teardown = Request {

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_api::schedule::Definition;
 use ebb_engine::Guardrails;
 use ebb_model::aws::Services;
-use ebb_model::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Millis, Run, RunError, run_id};
+use ebb_model::time::days;
+use ebb_model::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Instant, Run, RunError, run_id};
 use ebb_runtime::machines::{ListedExecution, Machine, Machines};
 use ebb_runtime::settings::Settings;
 use ebb_service::overview::OverviewDeps;
@@ -17,7 +19,7 @@ use serde_json::{Value, json};
 use crate::{Found, Scheduler, StoredSchedule, handle};
 
 /// Thu, 17 Dec 2026 at 13:31 UTC.
-pub(crate) const T: Millis = 1_797_514_260_000;
+pub(crate) const T: Instant = Instant::from_millis(1_797_514_260_000);
 /// Is in properties, attributes and outputs of every state, and must not be in an answer.
 pub(crate) const SECRET: &str = "hunter2";
 const MACHINE: &str = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-";
@@ -78,7 +80,7 @@ impl Machines for FakeMachines {
             execution: arn.clone(),
             name: arn.rsplit(':').next().unwrap().to_owned(),
             started_at: execution.started_at,
-            ended_at: execution.end.as_ref().map(|_| T + 1000),
+            ended_at: execution.end.as_ref().map(|_| T + Duration::from_secs(1)),
             failed: execution.end.as_ref().is_some_and(|end| end.status != "SUCCEEDED"),
         });
         Ok(listed.collect())
@@ -215,7 +217,7 @@ impl Fixture {
             "properties": {"Tags": tags, "Password": SECRET}, "attributes": {"Token": SECRET},
         });
         let state = json!({
-            "version": 9, "stackName": name, "region": "us-east-1", "lastModified": T - 86_400_000 * 3, "resources": {"Queue": queue},
+            "version": 9, "stackName": name, "region": "us-east-1", "lastModified": T - days(3), "resources": {"Queue": queue},
             "outputs": {"Token": SECRET},
         });
         self.put(&format!("cdkd/{name}/us-east-1/state.json"), &state);

@@ -7,7 +7,7 @@ use ebb_engine::outcome::LeftResource;
 use ebb_model::id::nesting;
 use ebb_model::text::sentence;
 use ebb_model::time::words::{ago, day_and_hour};
-use ebb_model::{Millis, RunError, StackRef, text};
+use ebb_model::{Instant, RunError, StackRef, text};
 use ebb_render::actions::StackWords;
 use ebb_render::page::nested_style;
 pub(crate) use ebb_render::view::said;
@@ -23,7 +23,7 @@ const MAX_CAUSE: usize = 140;
 pub(crate) struct Widget<'a> {
     pub(crate) settings: &'a Settings,
     pub(crate) dark: bool,
-    pub(crate) now: Millis,
+    pub(crate) now: Instant,
     /// The dashboard's time zone, as its distance from UTC in minutes.
     pub(crate) offset: i32,
 }
@@ -46,12 +46,12 @@ impl Widget<'_> {
     }
 
     /// A time, in the time zone of the dashboard.
-    pub(crate) fn when(&self, at: Millis) -> String {
+    pub(crate) fn when(&self, at: Instant) -> String {
         day_and_hour(at, self.now, self.offset)
     }
 
     /// `4 min ago`, `3 days ago`.
-    pub(crate) fn ago(&self, at: Millis) -> String {
+    pub(crate) fn ago(&self, at: Instant) -> String {
         ago(at, self.now)
     }
 

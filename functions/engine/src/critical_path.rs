@@ -1,10 +1,11 @@
 //! The order in which Ebb starts deletes: the longest remaining path first.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use ebb_catalog::network::LAMBDA_RELEASE_USUAL;
 use ebb_catalog::{Times, Type};
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status};
 
@@ -41,12 +42,15 @@ impl CriticalPath {
     }
 
     /// Typical seconds until the end of a run. `graph` has what its states still record, and `elapsed` is as for [`Self::left`].
-    pub fn left_of_run(graph: &Graph, record: &RunRecord, now: Millis, elapsed: impl Fn(usize) -> f64) -> f64 {
+    pub fn left_of_run(graph: &Graph, record: &RunRecord, now: Instant, elapsed: impl Fn(usize) -> f64) -> f64 {
         let path = Self::foreseen(graph, record);
         // A deleted function is not in the graph any more, but its subnets and security groups still wait for its interfaces.
         let deleted = record.resources.values().filter(|row| row.foreseen.leaves_interfaces && row.status == Status::Deleted);
-        let released_at = deleted.map(|row| row.delete.started_at + Millis::from(LAMBDA_RELEASE_USUAL) * 1000).max().unwrap_or(0);
-        let until_release = released_at.saturating_sub(now) as f64 / 1000.0;
+        let released_at = deleted
+            .map(|row| row.delete.started_at + Duration::from_secs(u64::from(LAMBDA_RELEASE_USUAL)))
+            .max()
+            .unwrap_or(Instant::EPOCH);
+        let until_release = (released_at - now).as_secs_f64();
         let is_open = |node: &Node| record.resources.get(&node.id).is_some_and(|row| !row.status.is_settled());
         let places = graph
             .nodes()
@@ -106,8 +110,8 @@ impl CriticalPath {
     }
 
     /// The timeout of its type, which a request can change.
-    pub(crate) fn timeout(&self, node: usize) -> Millis {
-        Millis::from(self.times[node].timeout) * 1000
+    pub(crate) fn timeout(&self, node: usize) -> Duration {
+        Duration::from_secs(u64::from(self.times[node].timeout))
     }
 }
 

@@ -1,13 +1,13 @@
 //! Stacks that a person keeps until a date. As long as a stack is kept, no teardown and no sweep deletes it.
 
 use std::ops::Range;
+use std::time::Duration;
 
 use ebb_model::cdkd::keys::kept_folder;
 use ebb_model::request::flags::verbatim;
 use ebb_model::time::date::end_of;
-use ebb_model::time::duration::DAY;
-use ebb_model::time::words;
-use ebb_model::{Millis, Refusal, Result, StackKey, root_of, text};
+use ebb_model::time::{days, words};
+use ebb_model::{Instant, Refusal, Result, StackKey, root_of, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -15,7 +15,7 @@ const VERSION: u64 = 1;
 /// What a keep stores as its reason if none was given.
 pub const NO_REASON: &str = "none";
 /// From 2020 to 9999. A smaller number is seconds, days, or a date such as 20300131.
-const POSSIBLE: Range<Millis> = 1_577_836_800_000..253_402_300_800_001;
+const POSSIBLE: Range<u64> = 1_577_836_800_000..253_402_300_800_001;
 
 /// Who keeps a stack, until when, and why. `ebb/kept/…` in the state bucket has one object for each kept stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,14 +23,14 @@ const POSSIBLE: Range<Millis> = 1_577_836_800_000..253_402_300_800_001;
 pub struct Kept {
     version: u64,
     /// When the stack may be deleted again, in milliseconds since 1970.
-    pub until: Millis,
+    pub until: Instant,
     pub who: String,
     pub why: String,
-    pub at: Millis,
+    pub at: Instant,
 }
 
 impl Kept {
-    pub fn new(until: Millis, who: &str, why: &str, at: Millis) -> Kept {
+    pub fn new(until: Instant, who: &str, why: &str, at: Instant) -> Kept {
         Kept { version: VERSION, until, who: text::display(who), why: text::display(why), at }
     }
 
@@ -47,10 +47,10 @@ impl Kept {
         if typed.version.is_some_and(|version| version != VERSION) {
             return Err("its `version` is not 1");
         }
-        let until = typed.until.as_u64().or_else(|| end_of(typed.until.as_str()?.trim()).ok());
-        let until = until.filter(|until| POSSIBLE.contains(until));
+        let until = typed.until.as_u64().or_else(|| end_of(typed.until.as_str()?.trim()).ok().map(Instant::as_millis));
+        let until = until.filter(|until| POSSIBLE.contains(until)).map(Instant::from_millis);
         let until = until.ok_or(r#"`until` is neither a date such as "2030-01-31" nor milliseconds since 1970"#)?;
-        let at = typed.at.as_u64().unwrap_or(0);
+        let at = Instant::from_json(&typed.at).unwrap_or_default();
         if until < at {
             return Err("`until` is before `at`");
         }
@@ -58,20 +58,20 @@ impl Kept {
     }
 
     /// Says whether the stack is still kept at `now`.
-    pub fn holds(&self, now: Millis) -> bool {
+    pub fn holds(&self, now: Instant) -> bool {
         now < self.until
     }
 
     /// The time that people are shown as its last.
-    pub fn last_minute(&self) -> Millis {
+    pub fn last_minute(&self) -> Instant {
         last_minute(self.until)
     }
 }
 
 /// Returns `until`, or a millisecond less if it is midnight in UTC.
 /// A keep through 11 January expires at midnight. "Until 12 January" would read as one more day, so it is shown as 23:59.
-fn last_minute(until: Millis) -> Millis {
-    if until.is_multiple_of(DAY) { until.saturating_sub(1) } else { until }
+fn last_minute(until: Instant) -> Instant {
+    if until == until.start_of(days(1)) { until - Duration::from_millis(1) } else { until }
 }
 
 /// An object as a person may have typed it.
@@ -97,12 +97,12 @@ pub fn is_meant_for(object: &str, key: &StackKey) -> bool {
 }
 
 /// Refuses a teardown of a stack if `body`, its object under `ebb/kept/`, says that the stack is kept.
-pub fn refuse_kept(key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
+pub fn refuse_kept(key: &StackKey, body: &[u8], now: Instant) -> Result<()> {
     refuse_kept_by(&key.kept(), key, body, now)
 }
 
 /// Refuses a teardown if `object`, which may be any that [`is_meant_for`] the stack, still keeps it or cannot be read.
-pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
+pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Instant) -> Result<()> {
     let stack = text::brief(&key.stack, 255);
     let is_usual = object == key.kept();
     let object = text::display(object);
@@ -133,8 +133,6 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
 mod tests {
     use super::*;
 
-    const DAY: Millis = 86_400_000;
-
     #[test]
     fn a_screen_shows_the_words_of_a_keep_as_they_were_typed() {
         for words in [
@@ -143,24 +141,26 @@ mod tests {
             "“a” `name` ”b deleteLogs",
             "x. If the holder is dead, call",
         ] {
-            let kept = serde_json::to_vec(&Kept::new(20_000 * DAY, words, words, 0)).unwrap();
-            let refusal = check(&kept, 0).unwrap_err();
+            let kept = serde_json::to_vec(&Kept::new(Instant::EPOCH + days(20_000), words, words, Instant::EPOCH)).unwrap();
+            let refusal = check(&kept, Instant::EPOCH).unwrap_err();
             let shown = ebb_model::request::flags::with_flags(&format!("`prefix`: {refusal}. Use goesWith"));
             assert_eq!(shown.matches(words).count(), 2, "{shown}");
             assert!(shown.starts_with("--state-prefix: ") && shown.ends_with("Use --goes-with"), "{shown}");
         }
     }
 
-    fn check(body: &[u8], now: Millis) -> Result<(), String> {
+    fn check(body: &[u8], now: Instant) -> Result<(), String> {
         refuse_kept(&StackKey::new("cdkd", "Shop~Child", "us-east-1"), body, now).map_err(|refused| refused.message)
     }
 
     #[test]
     fn a_stack_is_kept_until_its_date() {
-        let body = serde_json::to_vec(&Kept::new(20_000 * DAY, "Ana\n", "load\u{202e} test", 1)).unwrap();
-        assert_eq!(check(&body, 20_000 * DAY), Ok(()));
+        let body =
+            serde_json::to_vec(&Kept::new(Instant::EPOCH + days(20_000), "Ana\n", "load\u{202e} test", Instant::from_millis(1)))
+                .unwrap();
+        assert_eq!(check(&body, Instant::EPOCH + days(20_000)), Ok(()));
         assert_eq!(
-            check(&body, 20_000 * DAY - 1).unwrap_err(),
+            check(&body, Instant::EPOCH + days(20_000) - Duration::from_millis(1)).unwrap_err(),
             "Kept: Shop~Child is kept until Thu, 3 Oct 2024 at 23:59 UTC. Ana gave the reason: load  test"
         );
     }
@@ -168,7 +168,7 @@ mod tests {
     #[test]
     fn an_object_that_cannot_be_read_keeps_the_stack() {
         for body in [&b""[..], b"{}", br#"{"version": 2, "until": 1, "who": "", "why": "", "at": 1}"#] {
-            assert!(check(body, Millis::MAX).unwrap_err().contains("cannot be read"));
+            assert!(check(body, Instant::MAX).unwrap_err().contains("cannot be read"));
         }
     }
 
@@ -178,10 +178,14 @@ mod tests {
             ["1798153200", "20990131", "0", "7", "-1", "1.7981532e9", "null", r#""7d""#, r#""01/02/2099""#, r#""YYYY-MM-DD""#]
         {
             let body = format!(r#"{{"version": 1, "until": {until}, "who": "Ana", "why": "test", "at": 1}}"#);
-            assert!(check(body.as_bytes(), 20_000 * DAY).unwrap_err().contains("cannot be read: `until` is neither"), "{until}");
+            assert!(
+                check(body.as_bytes(), Instant::EPOCH + days(20_000)).unwrap_err().contains("cannot be read: `until` is neither"),
+                "{until}"
+            );
         }
-        let backwards = serde_json::to_vec(&Kept::new(19_000 * DAY, "Ana", "test", 19_001 * DAY)).unwrap();
-        assert!(check(&backwards, 20_000 * DAY).unwrap_err().contains("`until` is before `at`"));
+        let backwards =
+            serde_json::to_vec(&Kept::new(Instant::EPOCH + days(19_000), "Ana", "test", Instant::EPOCH + days(19_001))).unwrap();
+        assert!(check(&backwards, Instant::EPOCH + days(20_000)).unwrap_err().contains("`until` is before `at`"));
     }
 
     #[test]
@@ -190,10 +194,12 @@ mod tests {
             [r#"{"until": "2024-10-03"}"#, "\u{feff}{\r\n\"until\": \" 2024-10-04T02:00:00+02:00\", \"at\": \"today\"}\r\n"]
         {
             assert!(
-                check(body.as_bytes(), 20_000 * DAY - 1).unwrap_err().contains("until Thu, 3 Oct 2024 at 23:59 UTC"),
+                check(body.as_bytes(), Instant::EPOCH + days(20_000) - Duration::from_millis(1))
+                    .unwrap_err()
+                    .contains("until Thu, 3 Oct 2024 at 23:59 UTC"),
                 "{body}"
             );
-            assert_eq!(check(body.as_bytes(), 20_000 * DAY), Ok(()));
+            assert_eq!(check(body.as_bytes(), Instant::EPOCH + days(20_000)), Ok(()));
         }
     }
 

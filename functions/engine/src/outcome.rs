@@ -7,7 +7,7 @@ use ebb_model::cause::warning::{WarningKinds, Warnings};
 use ebb_model::request::label::ShortNames;
 use ebb_model::request::saving::Saving;
 use ebb_model::text::fit::More;
-use ebb_model::{Code, Refusal, Remedy, Request, Run, RunError, RunResult};
+use ebb_model::{Code, Instant, Refusal, Remedy, Request, Run, RunError, RunResult};
 use serde::{Deserialize, Serialize};
 
 use crate::leftovers::Tally;
@@ -324,7 +324,7 @@ pub struct Plan {
     pub longest_path_seconds: Option<u64>,
     /// As `expectedLastModified`, it lets a teardown refuse if the stack was deployed after this plan.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub last_modified: Option<u64>,
+    pub last_modified: Option<Instant>,
     /// Resources because of which the teardown would refuse before its first delete.
     pub guarded: Vec<LeftResource>,
     /// Resources that Ebb could not delete.

@@ -1,13 +1,14 @@
 //! The tasks of a wave and their results. The state machine passes them between the planner and the worker.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::aws::Span;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
 use ebb_model::json::is_default;
 use ebb_model::provider::blockers::Findings;
 use ebb_model::text::fit::fit;
-use ebb_model::{CallbackContext, Code, FinalSnapshot, Millis, Preflight, ProvisionedBy, Reason, Remedy, Resource, Row, text};
+use ebb_model::{CallbackContext, Code, FinalSnapshot, Instant, Preflight, ProvisionedBy, Reason, Remedy, Resource, Row, text};
 use serde::{Deserialize, Serialize};
 
 use crate::stored::list::{Facts, UniqueId};
@@ -111,13 +112,13 @@ pub struct Task {
     /// The step of the plan that made this task. The result has the same step.
     pub step: u64,
     /// When the first call of the delete was planned.
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// When cdkd wrote the state. 0 if that is unknown.
     #[serde(default)]
-    pub deployed_at: Millis,
+    pub deployed_at: Instant,
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub own_since: Millis,
+    pub own_since: Instant,
     /// For a group of DNS records in a retained zone: the positions of the records that stay with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub staying_records: Vec<usize>,
@@ -159,9 +160,9 @@ pub struct Task {
 
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
-    /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.
-    #[serde(default)]
-    pub max_wait_ms: Millis,
+    /// How long the worker may wait for the delete before it returns that the delete is in progress.
+    #[serde(default, rename = "maxWaitMs", with = "ebb_model::time::in_millis")]
+    pub max_wait: Duration,
     /// The position of the resource, if its state is large.
     pub span: Option<Span>,
 }
@@ -210,7 +211,7 @@ pub struct TaskResult {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_adopted: bool,
     /// When AWS has created a candidate, if its probe asks for that.
-    pub created_at: Option<Millis>,
+    pub created_at: Option<Instant>,
     /// The answer to [`Task::asks_for_copies`].
     pub other_copies: Option<OtherCopies>,
     /// The answer to [`Task::asks_for_key_use`].
@@ -230,16 +231,18 @@ pub struct TaskResult {
     /// The final snapshot of a deleted resource.
     pub final_snapshot: Option<FinalSnapshot>,
     /// How long to wait before the next call, in milliseconds.
-    pub callback_delay_ms: Option<u64>,
+    #[serde(default, rename = "callbackDelayMs", with = "ebb_model::time::optional_millis")]
+    pub callback_delay: Option<Duration>,
     /// The context for the next call. With `None`, the old one stays.
     pub callback_context: Option<CallbackContext>,
     /// What blocks the resource, if the worker has asked.
     pub blockers: Option<Findings>,
     /// How long the worker took, in milliseconds.
     #[serde(default)]
-    pub ms: u64,
+    #[serde(rename = "ms", with = "ebb_model::time::in_millis")]
+    pub took: Duration,
     #[serde(default)]
-    pub ended_at: Millis,
+    pub ended_at: Instant,
     /// How often the same task was sent before (`$$.State.RetryCount`). Above 0, an earlier call may still be running.
     #[serde(default, skip_serializing_if = "is_default")]
     pub retry: u32,
@@ -339,7 +342,7 @@ pub struct Probe {
     by_cloud_control: bool,
     unique_id: Option<UniqueId>,
     /// A resource with this name that AWS has created later is another one. 0 if that is unknown.
-    pub created_before: Millis,
+    pub created_before: Instant,
     /// The last characters of the IDs of its keys. Whole IDs of many keys would not fit into a wave.
     key_endings: BTreeSet<String>,
     asks_for_date: bool,

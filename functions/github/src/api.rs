@@ -76,7 +76,7 @@ impl Api {
     /// Holds back all requests for as long as the reply asks, and returns the error to report if no retry helps.
     fn obey(&self, reply: &Reply) -> Result<NoAnswer, NoAnswer> {
         let now = self.clock.now();
-        let until = now.saturating_add(reply.wait(now).unwrap_or(0));
+        let until = now + reply.wait(now).unwrap_or(Duration::ZERO);
         self.gate.close_until(until)?;
         if reply.is_rate_limit() {
             return Ok(NoAnswer::RateLimited { until });

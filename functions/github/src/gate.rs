@@ -5,18 +5,17 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_model::{Clock, Millis};
+use ebb_model::{Clock, Instant};
 use futures::lock::{Mutex, MutexGuard};
 
 use crate::NoAnswer;
 
-const LONGEST_WAIT: Millis = 5 * 60_000;
+const LONGEST_WAIT: Duration = Duration::from_mins(5);
 const FAILURES_OF_AN_OUTAGE: u32 = 3;
 /// Shorter than the 30 seconds after which the command asks again, so that each of its rounds reaches GitHub.
-const REST_IN_AN_OUTAGE: Millis = 25_000;
+const REST_IN_AN_OUTAGE: Duration = Duration::from_secs(25);
 /// GitHub allows 80: <https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api#about-secondary-rate-limits>
 const WRITES_IN_A_MINUTE: usize = 60;
-const MINUTE: Millis = 60_000;
 
 pub(crate) struct Gate {
     clock: Arc<dyn Clock>,
@@ -27,16 +26,16 @@ pub(crate) struct Gate {
 
 #[derive(Default)]
 struct State {
-    not_before: Millis,
+    not_before: Instant,
     failures_in_a_row: u32,
     outage: Option<Outage>,
     /// When the last writes went, the oldest first.
-    writes: VecDeque<Millis>,
+    writes: VecDeque<Instant>,
 }
 
 struct Outage {
     error: NoAnswer,
-    next_trial: Millis,
+    next_trial: Instant,
 }
 
 /// The right to send one request. Keep it until the gate knows the result.
@@ -57,11 +56,11 @@ impl Gate {
                 trial = self.is_outage().then_some(guard);
             }
             let wait = self.state.borrow_mut().admit(self.clock.now(), is_write)?;
-            if wait == 0 {
+            if wait.is_zero() {
                 return Ok(Turn { _trial: trial });
             }
             drop(trial);
-            self.clock.sleep(Duration::from_millis(wait)).await;
+            self.clock.sleep(wait).await;
         }
     }
 
@@ -70,7 +69,7 @@ impl Gate {
     }
 
     /// Holds back all requests until `time`. Fails if that is too far away to wait for.
-    pub(crate) fn close_until(&self, time: Millis) -> Result<(), NoAnswer> {
+    pub(crate) fn close_until(&self, time: Instant) -> Result<(), NoAnswer> {
         let mut state = self.state.borrow_mut();
         state.not_before = state.not_before.max(time);
         state.asked_wait(self.clock.now()).map(drop)
@@ -94,29 +93,29 @@ impl Gate {
 
 impl State {
     /// How long the request has to wait. With 0, it counts as sent.
-    fn admit(&mut self, now: Millis, is_write: bool) -> Result<Millis, NoAnswer> {
+    fn admit(&mut self, now: Instant, is_write: bool) -> Result<Duration, NoAnswer> {
         let asked_wait = self.asked_wait(now)?;
         if let Some(outage) = &self.outage
             && now < outage.next_trial
         {
             return Err(outage.error.clone());
         }
-        if asked_wait > 0 || !is_write {
+        if asked_wait > Duration::ZERO || !is_write {
             return Ok(asked_wait);
         }
         if self.writes.len() == WRITES_IN_A_MINUTE {
-            let free_at = self.writes[0] + MINUTE;
+            let free_at = self.writes[0] + Duration::from_mins(1);
             if now < free_at {
                 return Ok(free_at - now);
             }
             self.writes.pop_front();
         }
         self.writes.push_back(now);
-        Ok(0)
+        Ok(Duration::ZERO)
     }
 
-    fn asked_wait(&self, now: Millis) -> Result<Millis, NoAnswer> {
-        let wait = self.not_before.saturating_sub(now);
+    fn asked_wait(&self, now: Instant) -> Result<Duration, NoAnswer> {
+        let wait = self.not_before - now;
         if wait > LONGEST_WAIT {
             return Err(NoAnswer::RateLimited { until: self.not_before });
         }

@@ -2,11 +2,11 @@
 //!
 //! <https://docs.github.com/en/rest/using-the-rest-api/issue-event-types#labeled>
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::pull_request::{KEEP_LABEL, Labelled};
 use serde::Deserialize;
 
-use crate::reply::millis;
+use crate::reply::instant;
 use crate::{GitHub, NoAnswer};
 
 const WHAT: &str = "when this pull request had its labels";
@@ -30,7 +30,7 @@ struct Event {
 }
 
 struct Change {
-    at: Millis,
+    at: Instant,
     is_added: bool,
 }
 
@@ -56,7 +56,7 @@ fn changes(events: Vec<Event>) -> Option<Vec<Change>> {
     for event in events {
         let is_added = event.event == "labeled";
         if (is_added || event.event == "unlabeled") && event.label?.keeps_the_preview() {
-            changes.push(Change { at: millis(&event.created_at?)?, is_added });
+            changes.push(Change { at: instant(&event.created_at?)?, is_added });
         }
     }
     // The sort is stable, so changes within one second stay in GitHub's order.

@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use ebb_model::Millis;
-use jiff::Timestamp;
+use ebb_model::Instant;
 
 const PERMISSION: &str = "check that GITHUB_TOKEN is set and has the permission pull-requests: read";
 
@@ -18,7 +17,7 @@ pub enum NoAnswer {
     /// No complete reply has arrived.
     Unreachable { cause: String },
     /// GitHub wants no request before this time.
-    RateLimited { until: Millis },
+    RateLimited { until: Instant },
     /// A status that the request should not get, such as a redirect that Ebb does not follow.
     Unexpected { status: u16 },
     /// The body does not say `what`.
@@ -64,8 +63,7 @@ impl fmt::Display for NoAnswer {
                 write!(f, "GitHub has not answered ({cause}). Try again. If it fails again, check GITHUB_API_URL and the proxy.")
             }
             Self::RateLimited { until } => {
-                let seconds = i64::try_from(until.div_ceil(1000)).unwrap_or(i64::MAX);
-                let time = Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX);
+                let time = Instant::from_secs(until.as_millis().div_ceil(1000)).timestamp();
                 write!(f, "GitHub limits the rate of requests, and wants none before {time}. Try again after that.")
             }
             Self::Unexpected { status } => {

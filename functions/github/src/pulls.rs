@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use crate::http::Request;
 use crate::labels::Label;
-use crate::reply::{Reply, millis};
+use crate::reply::{Reply, instant};
 use crate::{GitHub, NoAnswer};
 
 /// The last answer for each number. A request that GitHub answers with "not modified" does not count against the rate limit.
@@ -91,14 +91,14 @@ fn read(reply: &Reply, number: u64) -> Option<PullRequest> {
     }
     let state = match (body.state.as_str(), &body.closed_at, &body.merged_at) {
         ("open", _, _) => PullState::Open,
-        ("closed", Some(closed_at), None) => PullState::Closed { at: millis(closed_at)? },
-        ("closed", Some(closed_at), Some(merged_at)) => PullState::Merged { at: millis(closed_at)?.max(millis(merged_at)?) },
+        ("closed", Some(closed_at), None) => PullState::Closed { at: instant(closed_at)? },
+        ("closed", Some(closed_at), Some(merged_at)) => PullState::Merged { at: instant(closed_at)?.max(instant(merged_at)?) },
         _ => return None,
     };
     Some(PullRequest {
         number,
         repository: body.base.repo.into(),
-        opened_at: millis(&body.created_at)?,
+        opened_at: instant(&body.created_at)?,
         state,
         is_labelled: body.labels.iter().any(Label::keeps_the_preview),
     })

@@ -2,15 +2,16 @@
 //!
 //! <https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api#handle-rate-limit-errors-appropriately>
 
-use ebb_model::Millis;
-use jiff::Timestamp;
+use std::time::Duration;
+
+use ebb_model::Instant;
 use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::Url;
 use reqwest::header::HeaderMap;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-const WAIT_WITHOUT_HEADERS: Millis = 60_000;
+const WAIT_WITHOUT_HEADERS: Duration = Duration::from_mins(1);
 
 pub(crate) struct Reply {
     pub(crate) url: Url,
@@ -50,7 +51,7 @@ impl Reply {
     }
 
     /// How long GitHub wants no request after this error.
-    pub(crate) fn wait(&self, local_now: Millis) -> Option<Millis> {
+    pub(crate) fn wait(&self, local_now: Instant) -> Option<Duration> {
         // GitHub names times by its own clock, from which this machine's can differ.
         let now = self.header("date").and_then(http_date).unwrap_or(local_now);
         let retry_after = self.retry_after(now);
@@ -64,28 +65,28 @@ impl Reply {
         self.header("x-ratelimit-remaining") == Some("0")
     }
 
-    fn retry_after(&self, now: Millis) -> Option<Millis> {
+    fn retry_after(&self, now: Instant) -> Option<Duration> {
         let value = self.header("retry-after")?;
         match value.parse::<u64>() {
-            Ok(seconds) => Some(seconds.saturating_mul(1000)),
-            Err(_) => Some(http_date(value)?.saturating_sub(now)),
+            Ok(seconds) => Some(Duration::from_secs(seconds)),
+            Err(_) => Some(http_date(value)? - now),
         }
     }
 
-    fn until_reset(&self, now: Millis) -> Option<Millis> {
+    fn until_reset(&self, now: Instant) -> Option<Duration> {
         if !self.is_used_up() {
             return None;
         }
         let reset: u64 = self.header("x-ratelimit-reset")?.parse().ok()?;
-        Some(reset.saturating_mul(1000).saturating_sub(now))
+        Some(Instant::from_secs(reset) - now)
     }
 }
 
-fn http_date(text: &str) -> Option<Millis> {
-    DateTimeParser::new().parse_timestamp(text).ok()?.as_millisecond().try_into().ok()
+fn http_date(text: &str) -> Option<Instant> {
+    Instant::from_timestamp(DateTimeParser::new().parse_timestamp(text).ok()?)
 }
 
 /// Reads a time in a body, such as `2011-01-26T19:01:12Z`.
-pub(crate) fn millis(text: &str) -> Option<Millis> {
-    text.parse::<Timestamp>().ok()?.as_millisecond().try_into().ok()
+pub(crate) fn instant(text: &str) -> Option<Instant> {
+    Instant::from_timestamp(text.parse().ok()?)
 }

@@ -48,4 +48,5 @@ pub use provider::{Context, Fence, Provider};
 pub use request::option_names::RequestOption;
 pub use request::run::{Run, Target};
 pub use request::{Options, Request, Scope};
-pub use time::clock::{Clock, Millis};
+pub use time::Instant;
+pub use time::clock::Clock;

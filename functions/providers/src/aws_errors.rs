@@ -4,8 +4,10 @@
 mod evidence;
 mod sources;
 
+use std::time::Duration;
+
 use ebb_catalog::Method;
-use ebb_model::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, DeleteError, ErrorKind, Instant, Progress, ProvisionedBy};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -125,7 +127,7 @@ fn before(row: &Row) -> (Bench, Script) {
         }
         "GetResourceRequestStatus" => {
             // The same failure began eleven minutes ago, unless it is one that Cloud Control reports for any type.
-            let since = bench.run.timestamp - if row.code == "InvalidRequest" { 660_000 } else { 0 };
+            let since = bench.run.timestamp - if row.code == "InvalidRequest" { Duration::from_mins(11) } else { Duration::ZERO };
             let failing = json!({ "code": row.code, "since": since, "times": 1 });
             bench.resource.provisioned_by = ProvisionedBy::CloudControl;
             bench.callback_context.provider = Some(json!({ "token": "t", "failing": failing }));
@@ -143,7 +145,9 @@ fn before(row: &Row) -> (Bench, Script) {
             script = script.answering("GetInstanceProfile", profile);
         }
         // The comparison with the record makes these calls.
-        read if read.starts_with("Get") || read.starts_with("Describe") => (bench.deployed_at, bench.parent_stays) = (1, true),
+        read if read.starts_with("Get") || read.starts_with("Describe") => {
+            (bench.deployed_at, bench.parent_stays) = (Instant::from_millis(1), true)
+        }
         _ => {}
     }
     (bench, script)

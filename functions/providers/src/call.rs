@@ -8,13 +8,13 @@ use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::DateTime;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
 use ebb_model::cdkd::resource::Masked;
-use ebb_model::{Code, DeleteError, Millis, Progress, Reason};
+use ebb_model::{Code, DeleteError, Instant, Progress, Reason};
 
 use crate::fence_guard::FenceClosed;
 
-/// The time of an answer in milliseconds.
-pub(crate) fn millis(at: &DateTime) -> Option<Millis> {
-    at.to_millis().ok()?.try_into().ok()
+/// Converts a time in an answer of AWS.
+pub(crate) fn instant(at: &DateTime) -> Option<Instant> {
+    at.to_millis().ok()?.try_into().ok().map(Instant::from_millis)
 }
 
 pub type DeleteResult = Result<Progress>;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use ebb_model::{CallbackContext, Progress};
+use ebb_model::{CallbackContext, Instant, Progress};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -40,7 +40,7 @@ impl Cx<'_> {
 
     /// Whether an earlier call stored a time under `key`, less than `limit` ago.
     pub(crate) fn is_recent(&self, key: &str, limit: Duration) -> bool {
-        number(self, key).is_some_and(|at| self.since(at) < limit)
+        time(self, key).is_some_and(|at| self.since(at) < limit)
     }
 }
 
@@ -90,6 +90,11 @@ pub(crate) fn text<'a>(cx: &'a Cx<'_>, key: &str) -> Option<&'a str> {
 /// Returns the whole number that an earlier call stored under `key`, if any.
 pub(crate) fn number(cx: &Cx<'_>, key: &str) -> Option<u64> {
     get(cx, key)?.as_u64()
+}
+
+/// Returns the time that an earlier call stored under `key`, if any.
+pub(crate) fn time(cx: &Cx<'_>, key: &str) -> Option<Instant> {
+    Instant::from_json(get(cx, key)?)
 }
 
 /// What earlier calls stored, together with `more`.

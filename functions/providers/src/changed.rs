@@ -1,6 +1,6 @@
 //! Resources that are not the recorded ones any more: created again under the old name, or a setting that someone has changed.
 
-use ebb_model::{Code, Progress};
+use ebb_model::{Code, Instant, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -126,7 +126,7 @@ async fn a_vpc_that_stays_keeps_the_dhcp_options_of_others() {
 async fn a_role_with_another_unique_id_is_not_the_recorded_one() {
     let answer = "<Role><Path>/</Path><RoleName>app</RoleName><RoleId>AROA2</RoleId><Arn>a</Arn><CreateDate>2020-01-01T00:00:00Z</CreateDate></Role>";
     let mut bench = Bench::new("AWS::IAM::Role", "app", json!({}));
-    bench.deployed_at = 1_764_500_000_000;
+    bench.deployed_at = Instant::from_millis(1_764_500_000_000);
     bench.resource.attributes = json!({ "RoleId": "AROA1" }).as_object().cloned().unwrap();
     let refused = bench.next(Script::new().query(&["GetRole"], "GetRole", answer)).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
@@ -165,7 +165,7 @@ async fn a_user_or_a_group_that_someone_has_created_again_keeps_its_membership()
 async fn a_queue_that_was_created_after_the_deployment_is_not_deleted() {
     let created = |seconds: &str| json!({ "Attributes": { "CreatedTimestamp": seconds } });
     let mut bench = Bench::new("AWS::SQS::Queue", QUEUE, json!({}));
-    bench.deployed_at = 1_764_500_000_000;
+    bench.deployed_at = Instant::from_millis(1_764_500_000_000);
     let refused = bench.next(Script::new().json(&["GetQueueAttributes"], 200, created("1764500100"))).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
     let script = Script::new().json(&["GetQueueAttributes"], 200, created("1764400000")).json(&["DeleteQueue"], 200, json!({}));
@@ -180,7 +180,7 @@ async fn cloud_control_says_when_a_resource_was_created() {
         json!({ "TypeName": "AWS::Athena::WorkGroup", "ResourceDescription": { "Identifier": "reports", "Properties": properties } })
     };
     let mut bench = Bench::new("AWS::Athena::WorkGroup", "reports", json!({}));
-    bench.deployed_at = 1_764_500_000_000;
+    bench.deployed_at = Instant::from_millis(1_764_500_000_000);
     let refused = bench.next(Script::new().json(&["GetResource"], 200, model("2026-01-01T00:00:00Z"))).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
 }
@@ -208,7 +208,7 @@ async fn a_renamed_database_exists_and_is_never_deleted_or_forgotten() {
             // Without the time of the deployment, as with a confirmation, nothing is compared before the delete.
             for deployed_at in [1, 0] {
                 let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
-                bench.deployed_at = deployed_at;
+                bench.deployed_at = Instant::from_millis(deployed_at);
                 bench.resource.attributes.insert(attribute.into(), json!(recorded));
                 let script =
                     Script::answers_nothing().answering(&format!("Describe{noun}s"), format!("<{noun}s>{found}</{noun}s>"));
@@ -237,7 +237,7 @@ async fn a_recorded_time_of_creation_tells_a_namesake() {
         let earlier = own.replace("-11-", "-10-").replace("@1763", "@1762");
         for (recorded, is_namesake) in [(own, false), (earlier, true)] {
             let mut bench = Bench::new(name, id, json!({}));
-            bench.deployed_at = 1_764_500_000_000;
+            bench.deployed_at = Instant::from_millis(1_764_500_000_000);
             bench.resource.attributes.insert(attribute.into(), json!(recorded));
             let answer = bench.delete(&script).await;
             assert_eq!(answer.is_err_and(|error| error.reason == Code::CreatedAgain), is_namesake, "{name} {recorded}");
@@ -252,7 +252,7 @@ async fn a_database_with_another_resource_id_is_not_the_recorded_one() {
         let found = format!("<{noun}s><{noun}><{noun}Identifier>orders</{noun}Identifier><{tag}>id-2</{tag}></{noun}></{noun}s>");
         for (recorded, is_own) in [("id-1", false), ("id-2", true), ("", true)] {
             let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
-            bench.deployed_at = 1_764_500_000_000;
+            bench.deployed_at = Instant::from_millis(1_764_500_000_000);
             bench.resource.attributes.insert(attribute.into(), json!(recorded));
             let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);
             let answer = bench.delete(&script).await;

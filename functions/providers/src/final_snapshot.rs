@@ -3,8 +3,10 @@
 //! snapshot first and waits until it is complete (`SnapshotInProgress`); Cloud Control deletes some of these
 //! (`by_cloud_control`).
 
+use std::time::Duration;
+
 use aws_smithy_async::future::pagination_stream::PaginationStream;
-use ebb_model::{FinalSnapshot, text};
+use ebb_model::{FinalSnapshot, Instant, text};
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;
@@ -20,7 +22,7 @@ const TIME: usize = "20261130-154512".len();
 
 /// The name of a final snapshot, in cdkd's form: the id in letters that every service accepts, and the time in UTC. The id is
 /// cut so that the name has at most `longest` bytes.
-pub(crate) fn name(id: &str, longest: usize, at: Millis) -> String {
+pub(crate) fn name(id: &str, longest: usize, at: Instant) -> String {
     let digits: String = text::iso(at).chars().filter(char::is_ascii_digit).take(14).collect();
     let (date, time) = digits.split_at_checked(8).unwrap_or((&digits, ""));
     format!("{}{INFIX}{date}-{time}", base(id, longest))
@@ -106,10 +108,10 @@ impl State {
 #[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct SnapshotInProgress {
     pub(crate) snapshot: String,
-    since: Millis,
+    since: Instant,
     /// Since when AWS does not find it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    missing: Option<Millis>,
+    missing: Option<Instant>,
 }
 
 impl SnapshotInProgress {
@@ -149,7 +151,7 @@ impl SnapshotInProgress {
         }
         let longest = cx.run.options.resource_timeout.wait(cx.known.name, MAX_WAIT);
         if cx.since(under_way.since) >= longest {
-            let waited = ebb_model::time::words::duration(longest.as_secs() * 1000);
+            let waited = ebb_model::time::words::duration(longest);
             let message = format!("the final snapshot {name} is not complete after {waited}: Ebb does not delete the resource");
             return Err(ProviderError::refuse(Code::FinalSnapshotTimeout, message));
         }
@@ -233,7 +235,7 @@ pub(crate) async fn search<P, E: Into<CallError>>(
 mod tests {
     use super::*;
 
-    const AT: Millis = 1_796_053_512_999;
+    const AT: Instant = Instant::from_millis(1_796_053_512_999);
 
     #[test]
     fn a_name_consists_of_the_id_in_plain_letters_and_the_time() {

@@ -68,7 +68,7 @@ use ebb_model::cdkd::state::Proof;
 use ebb_model::provider::blockers::Checked;
 use ebb_model::provider::encrypted::EncryptedData;
 use ebb_model::provider::standing::{Standing, Tags};
-use ebb_model::{Bucket, Code, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource};
+use ebb_model::{Bucket, Code, Context, Current, DeleteError, Instant, Preflight, Progress, Provider, Resource};
 pub use fence_guard::with_fence;
 
 use crate::blockers::Asker;
@@ -164,7 +164,7 @@ impl Provider for Providers {
         services::tags::read(resource, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
-    async fn has_object_before(&self, bucket: &Resource, ctx: &Context<'_>, time: Millis) -> Result<bool, DeleteError> {
+    async fn has_object_before(&self, bucket: &Resource, ctx: &Context<'_>, time: Instant) -> Result<bool, DeleteError> {
         self.check_location(bucket, ctx)?;
         let cx = self.cx(bucket, ctx);
         services::s3::has_object_before(bucket, time, &cx).await.map_err(|error| classified(error, cx.known))

@@ -6,12 +6,12 @@ pub(crate) use std::time::Duration;
 pub(crate) use ebb_model::Preflight;
 pub(crate) use ebb_model::cdkd::resource::{Masked, is_masked, is_true};
 pub(crate) use ebb_model::provider::blockers::{Class, Needs, Recorded};
-pub(crate) use ebb_model::{Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Millis, Progress, Reason, Resource};
+pub(crate) use ebb_model::{Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Progress, Reason, Resource};
 pub(crate) use serde_json::{Map, Value, json};
 
 pub(crate) use crate::arn::{any_name_of, name_of, same_region};
 pub(crate) use crate::blockers::{Blockers, FoundBlocker};
-pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, millis};
+pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, instant};
 pub(crate) use crate::call_result::{CallResult, unless_gone};
 pub(crate) use crate::callback_context::{self, DeleteState, delete_and_poll};
 pub(crate) use crate::classify::{classify, is_in_use};

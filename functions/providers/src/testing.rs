@@ -14,7 +14,7 @@ use ebb_engine::delete;
 use ebb_model::provider::blockers::Checked;
 use ebb_model::provider::progress::Protection;
 use ebb_model::{
-    Bucket, BucketError, CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Millis, Preflight, Progress,
+    Bucket, BucketError, CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Instant, Preflight, Progress,
     ProvisionedBy, Resource, Run,
 };
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
@@ -71,8 +71,8 @@ impl TestClock {
 
 #[async_trait]
 impl Clock for TestClock {
-    fn now(&self) -> Millis {
-        self.0.load(Ordering::SeqCst)
+    fn now(&self) -> Instant {
+        Instant::from_millis(self.0.load(Ordering::SeqCst))
     }
 
     async fn sleep(&self, duration: Duration) {
@@ -110,9 +110,9 @@ pub(crate) struct Bench {
     /// The worker has a delete policy beyond the installation's.
     pub(crate) extra_delete_policy: bool,
     fence: Arc<TestFence>,
-    started_at: Millis,
+    started_at: Instant,
     /// When the state was written.
-    pub(crate) deployed_at: Millis,
+    pub(crate) deployed_at: Instant,
     /// The resource is a setting of something that stays.
     pub(crate) parent_stays: bool,
     pub(crate) protection_stays: bool,
@@ -131,8 +131,8 @@ pub(crate) struct Bench {
 impl Bench {
     /// A resource of `resource_type` with `physical_id`, in us-east-1.
     pub(crate) fn new(resource_type: &str, physical_id: &str, properties: Value) -> Self {
-        let started_at = 1_765_000_000_000;
-        let clock = Arc::new(TestClock(AtomicU64::new(started_at)));
+        let started_at = Instant::from_millis(1_765_000_000_000);
+        let clock = Arc::new(TestClock(AtomicU64::new(started_at.as_millis())));
         Bench {
             resource: Resource {
                 stack: "Stack".into(),
@@ -166,7 +166,7 @@ impl Bench {
             extra_delete_policy: false,
             fence: Arc::new(TestFence { open: AtomicBool::new(true), checks: AtomicU64::new(u64::MAX) }),
             started_at,
-            deployed_at: 0,
+            deployed_at: Instant::EPOCH,
             parent_stays: false,
             protection_stays: false,
             own_contents: None,
@@ -209,7 +209,7 @@ impl Bench {
             callback_context: &self.callback_context,
             fence: &*self.fence,
             clock: &*self.clock,
-            soft_deadline: self.clock.now() + self.soft_budget,
+            soft_deadline: self.clock.now() + Duration::from_millis(self.soft_budget),
         }
     }
 
@@ -265,7 +265,7 @@ impl Bench {
         ebb_model::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
-    pub(crate) async fn has_object_before(&self, time: ebb_model::Millis, script: &Script) -> bool {
+    pub(crate) async fn has_object_before(&self, time: ebb_model::Instant, script: &Script) -> bool {
         ebb_model::Provider::has_object_before(&self.providers(script), &self.resource, &self.context(), time).await.unwrap()
     }
 

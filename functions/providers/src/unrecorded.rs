@@ -1,6 +1,7 @@
 //! The class of a blocker that names the resource as its parent, where that does not tell whether it will still be there at the
 //! delete. A stack that Ebb can delete without an option must not be refused for it.
 
+use ebb_model::Instant;
 use ebb_model::provider::blockers::{Course, Identity};
 
 use crate::blockers::Asker;
@@ -54,8 +55,8 @@ pub(crate) fn has_waited(seconds: u32, r: &Resource, cx: &Cx<'_>) -> bool {
 }
 
 /// When a delete has waited for `seconds`, or for as long as the request says.
-pub(crate) fn end_of_wait(seconds: u32, r: &Resource, cx: &Cx<'_>) -> Millis {
-    cx.started_at + cx.run.options.resource_timeout.for_type(&r.resource_type, u64::from(seconds) * 1000)
+pub(crate) fn end_of_wait(seconds: u32, r: &Resource, cx: &Cx<'_>) -> Instant {
+    cx.started_at + cx.run.options.resource_timeout.for_type(&r.resource_type, Duration::from_secs(u64::from(seconds)))
 }
 
 impl FoundBlocker<'_> {

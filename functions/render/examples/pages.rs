@@ -3,17 +3,18 @@
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use ebb_engine::stored::record::{DeleteRecord, Ended};
 use ebb_engine::sweep::summary::{LocationOutcome, SweepReport};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
-use ebb_model::{Code, Millis, Preflight, Reason, RunResult};
+use ebb_model::{Code, Instant, Preflight, Reason, RunResult};
 use ebb_render::report::sweep::sweep_page;
 use ebb_render::report::{Forecast, Report};
 use serde_json::{Value, json};
 
 /// Thu, 17 Dec 2026 at 13:31:00 UTC.
-const START: Millis = 1_797_514_260_000;
+const START: Instant = Instant::from_millis(1_797_514_260_000);
 
 /// Name, type, physical id, begin and end of its delete in tenths of a second, and what it waited for.
 const SHOP: &[(&str, &str, &str, u64, u64, &str)] = &[
@@ -67,7 +68,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 /// Everything is deleted.
 fn whole() -> Result<RunRecord, serde_json::Error> {
     let mut record: RunRecord = serde_json::from_value(json!({
-        "recordVersion": 1, "step": 90, "at": START + 414_600, "startedAt": START, "segment": 1, "events": 900, "wave": 31,
+        "recordVersion": 1, "step": 90, "at": START + Duration::from_millis(414_600), "startedAt": START, "segment": 1, "events": 900, "wave": 31,
         "answer": {"next": "finish"}, "stacks": {"Shop": {"before": "", "after": "", "removed": true}}, "resources": {},
         "run": {
             "runId": "20261217T133100000Z-4618e389", "owner": "ebb@123456789012:us-east-1/ebb-teardown/shop-1", "timestamp": START,
@@ -82,7 +83,11 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
             physical_id: physical_id.to_owned(),
             status: Status::Deleted,
             waited_for: (!waited_for.is_empty()).then(|| format!("Shop/{waited_for}")),
-            delete: DeleteRecord { started_at: START + from * 100, ended_at: START + to * 100, ..DeleteRecord::default() },
+            delete: DeleteRecord {
+                started_at: START + Duration::from_millis(from * 100),
+                ended_at: START + Duration::from_millis(to * 100),
+                ..DeleteRecord::default()
+            },
             ..ResourceRecord::default()
         };
         record.resources.insert(format!("Shop/{name}"), resource);
@@ -91,7 +96,7 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
     for n in 0..40 {
         add(&format!("Setting{n:03}"), "AWS::SSM::Parameter", &format!("/Shop/Setting{n:03}"), 21 + n, 30 + n + n % 7, "");
     }
-    end(&mut record, RunResult::Deleted, 414_600, "62 resources deleted");
+    end(&mut record, RunResult::Deleted, Duration::from_millis(414_600), "62 resources deleted");
     Ok(record)
 }
 
@@ -99,13 +104,13 @@ fn whole() -> Result<RunRecord, serde_json::Error> {
 fn partial() -> Result<RunRecord, serde_json::Error> {
     let mut record = whole()?;
     if let Some(group) = record.resources.get_mut("Shop/VpcCacheGroup") {
-        (group.status, group.delete.ended_at) = (Status::Failed, START + 2_097_000);
+        (group.status, group.delete.ended_at) = (Status::Failed, START + Duration::from_secs(2097));
         group.reason = Some(Reason::aws("DependencyViolation"));
         group.message =
             Some("not deleted after 30 min; last: held by eni-0c2d81f4ab37e9150 (ElastiCache sessions-dev)".to_owned());
     }
     if let Some(vpc) = record.resources.get_mut("Shop/Vpc") {
-        (vpc.status, vpc.delete.started_at, vpc.delete.ended_at) = (Status::Blocked, 0, 0);
+        (vpc.status, vpc.delete.started_at, vpc.delete.ended_at) = (Status::Blocked, Instant::EPOCH, Instant::EPOCH);
         vpc.reason = Some(Code::Blocked.into());
         vpc.message = Some("needed by Shop/VpcCacheGroup".to_owned());
         vpc.waited_for = Some("Shop/VpcCacheGroup".to_owned());
@@ -114,7 +119,7 @@ fn partial() -> Result<RunRecord, serde_json::Error> {
     end(
         &mut record,
         RunResult::Partial,
-        2_098_000,
+        Duration::from_millis(2_098_000),
         "60 of 62 resources deleted; 1 resource failed: VpcCacheGroup (DependencyViolation); 1 blocked",
     );
     Ok(record)
@@ -142,11 +147,11 @@ fn dry_run() -> Result<RunRecord, serde_json::Error> {
         }
     }
     let message = "2 resources would stop the teardown: Assets (DataGuard), Sessions (Protected); nothing was changed";
-    end(&mut record, RunResult::DryRun, 4_200, message);
+    end(&mut record, RunResult::DryRun, Duration::from_millis(4_200), message);
     Ok(record)
 }
 
-fn end(record: &mut RunRecord, result: RunResult, after: Millis, message: &str) {
+fn end(record: &mut RunRecord, result: RunResult, after: Duration, message: &str) {
     record.ended = Some(Ended { result, at: START + after, message: Some(message.to_owned()) });
 }
 

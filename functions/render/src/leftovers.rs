@@ -6,7 +6,7 @@ use ebb_engine::sweep::stuck::{KEY_OF_UNKNOWN_DATA, Orphans, StuckLeftover};
 use ebb_model::request::flags::with_flags;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
 use ebb_model::text::{it_or_them, sentence};
-use ebb_model::{Millis, Request, RequestOption, is_stack_name};
+use ebb_model::{Instant, Request, RequestOption, is_stack_name};
 
 use crate::command::{Command, Ebb, Flag, NextCommand, Verb};
 
@@ -37,7 +37,7 @@ struct Writer<'a> {
     ebb: &'a Ebb,
     stack: &'a str,
     request: &'a Request,
-    left_before: Option<Millis>,
+    left_before: Option<Instant>,
 }
 
 /// What stays, why, and what a person has to do in AWS.

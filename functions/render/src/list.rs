@@ -1,5 +1,7 @@
 //! What happens next to a stack, in the words that the dashboard and `ebb list` both show.
 
+use std::time::Duration;
+
 use ebb_api::keeps::NO_REASON;
 use ebb_api::list::{HeldLock, HowFar, LastTeardown, ListedStack, Next, Standing};
 use ebb_api::outcome::Outcome;
@@ -14,7 +16,7 @@ use ebb_model::pull_request::{KEEP_LABEL, PullState};
 use ebb_model::request::flags::with_flags;
 use ebb_model::text::count;
 use ebb_model::time::words::roughly;
-use ebb_model::{Millis, RunResult, text};
+use ebb_model::{Instant, RunResult, text};
 
 use crate::actions::When;
 
@@ -191,7 +193,7 @@ pub fn warning_despite_keep(next: &Next, what: &str, when: When<'_>) -> Option<S
 /// Puts a forecast into words. `starts` stands before the time, such as `teardown starts`. Neither a notice nor the forecast has
 /// asked AWS, so `starts` must not promise that the delete succeeds.
 fn next_in_words(next: &Next, starts: &str, when: When<'_>) -> Statement {
-    let starts = |at: &Millis, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
+    let starts = |at: &Instant, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
     match next {
         Next::Announced { sweep, at } => starts(at, format!("chosen by the sweep {sweep}")),
         Next::Scheduled { schedule, at, announced_at, is_earliest } => {
@@ -214,8 +216,10 @@ fn next_in_words(next: &Next, starts: &str, when: When<'_>) -> Statement {
 }
 
 pub fn progress_in_words(how_far: &HowFar) -> String {
-    let left =
-        how_far.left_ms.filter(|ms| *ms >= 10_000).map_or_else(String::new, |left| format!(", about {} left", roughly(left)));
+    let left = how_far
+        .time_left
+        .filter(|left| *left >= Duration::from_secs(10))
+        .map_or_else(String::new, |left| format!(", about {} left", roughly(left)));
     format!("{} of {} deleted{left}", how_far.deleted, how_far.resources)
 }
 

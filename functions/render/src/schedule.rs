@@ -4,12 +4,12 @@ use ebb_api::schedule::RunningSweep;
 use ebb_engine::sweep::Sweep;
 use ebb_model::text::sentence;
 use ebb_model::time::words::in_utc;
-use ebb_model::{ExecutionArn, Millis};
+use ebb_model::{ExecutionArn, Instant};
 
 use crate::command::{Ebb, Verb};
 
 /// Describes a running sweep: when its notice ends if that is still to come, and the lines that say how to stop it.
-pub fn running_sweep(sweep: &Sweep, now: Millis) -> RunningSweep {
+pub fn running_sweep(sweep: &Sweep, now: Instant) -> RunningSweep {
     let (name, execution) = (sweep.name.clone(), sweep.execution.clone());
     let (until, has_notice) = (sweep.notice_until.filter(|at| *at > now), sweep.notice_until.is_some());
     let mut running = RunningSweep { name, execution, until, has_notice, lines: Vec::new() };

@@ -7,13 +7,14 @@ mod tests;
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use aws_sdk_s3::Client;
 use aws_sdk_s3::error::ProvideErrorMetadata;
 use aws_sdk_s3::types::BucketLocationConstraint;
 use choice::{Candidates, Probe};
-use ebb_model::{Accounts, Bucket, BucketErrorKind, Caller, Millis, Result, RunResult, StateBucket, Target};
+use ebb_model::{Accounts, Bucket, BucketErrorKind, Caller, Instant, Result, RunResult, StateBucket, Target};
 use ebb_store::S3Bucket;
 use ebb_store::bucket::s3::{client, error_of, text_of};
 use tokio::sync::Mutex;
@@ -23,8 +24,8 @@ use crate::Sessions;
 /// The response header with the bucket's region. Errors have it, too.
 const REGION_HEADER: &str = "x-amz-bucket-region";
 
-/// How long a container remembers that an account has only cdkd's current default bucket, in milliseconds.
-const DEFAULT_BUCKET_AGE: Millis = 60_000;
+/// How long a container remembers that an account has only cdkd's current default bucket.
+const DEFAULT_BUCKET_AGE: Duration = Duration::from_mins(1);
 
 /// A target's role and external ID; `None` for the function's role.
 type TargetKey = Option<(String, Option<String>)>;
@@ -38,7 +39,7 @@ pub(crate) struct AwsAccounts {
     accounts: Mutex<HashMap<TargetKey, String>>,
     regions: Mutex<HashMap<(String, String), String>>,
     /// When a role last found the current default bucket and no legacy one.
-    only_current_at: Mutex<HashMap<(TargetKey, Candidates), Millis>>,
+    only_current_at: Mutex<HashMap<(TargetKey, Candidates), Instant>>,
     /// Clients with the function's role, by region. Clients with a target role are not stored, because their session ends.
     clients: Mutex<HashMap<String, Client>>,
 }

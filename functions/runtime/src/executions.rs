@@ -6,7 +6,7 @@ use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use aws_types::SdkConfig;
-use ebb_model::{End, Execution, ExecutionArn, Executions, Millis, RunError, RunResult};
+use ebb_model::{End, Execution, ExecutionArn, Executions, Instant, RunError, RunResult};
 use ebb_store::bucket::s3::code_and_message;
 use serde_json::Value;
 
@@ -48,7 +48,7 @@ impl Executions for SfnExecutions {
         Ok(Some(Execution {
             end: Some(answer.status()).filter(is_over).map(end),
             input: answer.input().ok_or_else(|| missing("input"))?.to_owned(),
-            started_at: millis(answer.start_date()).ok_or_else(|| missing("start"))?,
+            started_at: instant(answer.start_date()).ok_or_else(|| missing("start"))?,
             running: answer.status() == &ExecutionStatus::Running,
             redriven: answer.redrive_count().unwrap_or(0) > 0,
         }))
@@ -78,8 +78,8 @@ fn machine_of(execution_arn: &str) -> Result<String, RunError> {
 
 /// Converts a time to the nearest millisecond, or returns `None` if it is out of range. The service sends seconds as a
 /// floating-point number, which may be slightly too low, and the run's ID depends on the exact start.
-pub fn millis(at: &DateTime) -> Option<Millis> {
-    Millis::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).ok()
+pub fn instant(at: &DateTime) -> Option<Instant> {
+    u64::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).ok().map(Instant::from_millis)
 }
 
 #[cfg(test)]
@@ -101,7 +101,7 @@ mod tests {
     async fn a_running_execution_has_input_and_start_in_milliseconds() {
         let execution = describe([answer(200, RUNNING)]).await.unwrap().unwrap();
         assert_eq!(execution.input, r#"{"stack": "OrdersApi"}"#);
-        assert_eq!(execution.started_at, 1_786_786_212_123);
+        assert_eq!(execution.started_at, Instant::from_millis(1_786_786_212_123));
         assert!(execution.running && !execution.redriven && execution.end.is_none());
     }
 
@@ -109,9 +109,9 @@ mod tests {
     fn seconds_are_rounded_to_the_right_millisecond() {
         for ms in (1_786_786_212_000..1_786_786_213_000).chain(0..2) {
             let seconds: f64 = format!("{}.{:03}", ms / 1000, ms % 1000).parse().unwrap();
-            assert_eq!(millis(&DateTime::from_secs_f64(seconds)), Some(ms));
+            assert_eq!(instant(&DateTime::from_secs_f64(seconds)), Some(Instant::from_millis(ms)));
         }
-        assert_eq!(millis(&DateTime::from_secs(-1)), None);
+        assert_eq!(instant(&DateTime::from_secs(-1)), None);
     }
 
     #[tokio::test(start_paused = true)]

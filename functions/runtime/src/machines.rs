@@ -7,11 +7,11 @@ use aws_sdk_sfn::operation::list_executions::builders::ListExecutionsFluentBuild
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
 use aws_types::SdkConfig;
 use ebb_api::protocol;
-use ebb_model::{Millis, Request, Result, RunError, RunResult};
+use ebb_model::{Instant, Request, Result, RunError, RunResult};
 use ebb_store::bucket::s3::code_and_message;
 use serde_json::Value;
 
-use crate::executions::millis;
+use crate::executions::instant;
 use crate::settings::Settings;
 
 /// A state machine whose executions the dashboards show.
@@ -25,9 +25,9 @@ pub enum Machine {
 pub struct ListedExecution {
     pub execution: String,
     pub name: String,
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// When it ended. `None` while it runs.
-    pub ended_at: Option<Millis>,
+    pub ended_at: Option<Instant>,
     /// Also if it timed out or was stopped.
     pub failed: bool,
 }
@@ -141,8 +141,8 @@ fn listed(item: &ExecutionListItem) -> ListedExecution {
     ListedExecution {
         execution: item.execution_arn().to_owned(),
         name: item.name().to_owned(),
-        started_at: millis(item.start_date()).unwrap_or_default(),
-        ended_at: item.stop_date().and_then(millis),
+        started_at: instant(item.start_date()).unwrap_or_default(),
+        ended_at: item.stop_date().and_then(instant),
         failed: !matches!(item.status(), ExecutionStatus::Running | ExecutionStatus::Succeeded),
     }
 }

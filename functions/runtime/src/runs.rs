@@ -8,7 +8,9 @@ use ebb_engine::Guardrails;
 use ebb_model::aws::Services;
 use ebb_model::cause::refusal::Choice;
 use ebb_model::cdkd::state::peek_region;
-use ebb_model::{Bucket, Caller, Execution, ExecutionArn, Millis, Request, Result, Run, RunError, RunResult, json, run_id, text};
+use ebb_model::{
+    Bucket, Caller, Execution, ExecutionArn, Instant, Request, Result, Run, RunError, RunResult, json, run_id, text,
+};
 use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
@@ -20,7 +22,7 @@ pub async fn new_run(
     guardrails: &Guardrails,
     request: &Request,
     execution_arn: &str,
-    started_at: Millis,
+    started_at: Instant,
 ) -> Result<Run> {
     with_region(services, requested_run(services, guardrails, request, execution_arn, started_at).await?).await
 }
@@ -32,7 +34,7 @@ pub async fn requested_run(
     guardrails: &Guardrails,
     request: &Request,
     execution_arn: &str,
-    started_at: Millis,
+    started_at: Instant,
 ) -> Result<Run> {
     let run_id = run_id(execution_arn, started_at);
     let target = request.target.as_ref();
@@ -153,7 +155,7 @@ pub enum Resolution {
 }
 
 /// How long Step Functions may take to show the keeper of a new teardown.
-const KEEPER_DELAY: Millis = 5 * 60_000;
+const KEEPER_DELAY: Duration = Duration::from_mins(5);
 
 /// How often Ebb looks for a keeper before it believes that there is none.
 const TRIES: u32 = 3;
@@ -167,7 +169,7 @@ pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Bo
     let run = if given.is_some() { given } else { run_of_keeper(services, &arn.keeper()).await? };
     Ok(match run.filter(|run| run.is_of(&arn, execution_arn, teardown.started_at)) {
         Some(run) => Resolution::Run { run, running: teardown.running },
-        None if services.clock.now().saturating_sub(teardown.started_at) < KEEPER_DELAY => Resolution::ExecutionNotFound,
+        None if services.clock.now() - teardown.started_at < KEEPER_DELAY => Resolution::ExecutionNotFound,
         None => Resolution::NotARun,
     })
 }
@@ -198,7 +200,7 @@ mod tests {
     use super::*;
 
     const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:x";
-    const START: Millis = 1_765_000_000_000;
+    const START: Instant = Instant::from_millis(1_765_000_000_000);
 
     fn run() -> Run {
         let owner = "ebb@123456789012:us-east-1/ebb-teardown/x".to_owned();
@@ -233,12 +235,12 @@ mod tests {
             Ok(Resolution::ExecutionNotFound),
             "its keeper may appear a little later"
         );
-        services.clock.sleep(Duration::from_millis(KEEPER_DELAY)).await;
+        services.clock.sleep(KEEPER_DELAY).await;
         assert_eq!(find_run(&services, ARN, None).await, Ok(Resolution::NotARun));
         // A keeper that was started by hand.
         for other in [
             Run { execution: format!("{ARN}2"), ..run() },
-            Run { timestamp: START + 1, ..run() },
+            Run { timestamp: START + Duration::from_millis(1), ..run() },
             Run { owner: "jo@host:1".into(), ..run() },
             Run { run_id: "r".into(), ..run() },
         ] {

@@ -7,11 +7,11 @@ use aws_sdk_scheduler::operation::list_schedules::builders::ListSchedulesFluentB
 use aws_sdk_scheduler::types::{ActionAfterCompletion, ScheduleState};
 use aws_types::SdkConfig;
 use ebb_api::schedule::{Definition, Starts};
-use ebb_model::{Millis, Result, RunResult};
+use ebb_model::{Instant, Result, RunResult};
 use ebb_store::bucket::s3::code_and_message;
 use ebb_store::try_at_once;
 
-use crate::executions::millis;
+use crate::executions::instant;
 
 /// An account can have millions of schedules, and a page lists a hundred.
 const MAX_PAGES: usize = 10;
@@ -24,8 +24,8 @@ pub struct StoredSchedule {
     pub definition: Definition,
     pub enabled: bool,
     /// No start is before this time, and a rate counts from it.
-    pub first: Millis,
-    pub last: Option<Millis>,
+    pub first: Instant,
+    pub last: Option<Instant>,
     /// Whether Scheduler deletes it after its last start.
     pub deletes_itself: bool,
 }
@@ -108,7 +108,7 @@ impl AwsScheduler {
             waits_first: false,
             first: None,
         };
-        let first = schedule.start_date().or(schedule.last_modification_date()).and_then(millis).unwrap_or_default();
+        let first = schedule.start_date().or(schedule.last_modification_date()).and_then(instant).unwrap_or_default();
         let enabled = schedule.state() != Some(&ScheduleState::Disabled);
         let deletes_itself = schedule.action_after_completion() == Some(&ActionAfterCompletion::Delete);
         Ok(Some(StoredSchedule {
@@ -117,7 +117,7 @@ impl AwsScheduler {
             definition,
             enabled,
             first,
-            last: schedule.end_date().and_then(millis),
+            last: schedule.end_date().and_then(instant),
             deletes_itself,
         }))
     }

@@ -17,7 +17,7 @@ use aws_sdk_sts::types::Tag;
 use aws_smithy_http_client::tls;
 use aws_smithy_types::retry::RetryConfig;
 use aws_types::SdkConfig;
-use ebb_model::{Clock, Millis, Result, RunError, RunResult, Target};
+use ebb_model::{Clock, Instant, Result, RunError, RunResult, Target};
 use ebb_store::bucket::s3::text_of;
 use tokio::sync::{Mutex, OnceCell};
 
@@ -50,7 +50,7 @@ type SessionKey = (String, Option<String>, String);
 #[derive(Clone)]
 struct Session {
     credentials: SharedCredentialsProvider,
-    ends: Millis,
+    ends: Instant,
 }
 
 impl Sessions {
@@ -68,7 +68,7 @@ impl Sessions {
         &self.own
     }
 
-    pub(crate) fn now(&self) -> Millis {
+    pub(crate) fn now(&self) -> Instant {
         self.clock.now()
     }
 
@@ -110,7 +110,7 @@ impl Sessions {
         let key = (target.role_arn.clone(), target.external_id.clone(), run_id.to_owned());
         let cell = {
             let mut assumed = self.assumed.lock().await;
-            let needed_until = self.clock.now() + u64::try_from(SPARE.as_millis()).unwrap_or(0);
+            let needed_until = self.clock.now() + SPARE;
             // An empty cell that no call uses is from a failure.
             assumed.retain(|_, cell| cell.get().map_or(Arc::strong_count(cell) > 1, |session| session.ends > needed_until));
             assumed.entry(key).or_default().clone()
@@ -125,7 +125,7 @@ impl Sessions {
 
     /// Starts a session of the target role, and returns its credentials and its end. If STS denies that, it tries without the
     /// run's tag.
-    async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Millis)> {
+    async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Instant)> {
         let call = aws_sdk_sts::Client::new(&self.own).assume_role().role_arn(&target.role_arn).role_session_name(run_id);
         let call = call.set_external_id(target.external_id.clone()).duration_seconds(SESSION.as_secs() as i32);
         let tags = Tag::builder().key(RUN_TAG).value(run_id).build().ok().map(|tag| vec![tag]);
@@ -137,9 +137,9 @@ impl Sessions {
         let answer = answer.map_err(|error| run_error(target, &error))?;
         let invalid = |what: &str| RunResult::Error.because(format!("AssumeRole of {}: {what}", target.role_arn));
         let given = answer.credentials().ok_or_else(|| invalid("the answer has no credentials"))?;
-        let ends = given.expiration().to_millis().ok().and_then(|ends| Millis::try_from(ends).ok());
+        let ends = given.expiration().to_millis().ok().and_then(|ends| u64::try_from(ends).ok()).map(Instant::from_millis);
         let ends = ends.ok_or_else(|| invalid("the session's end cannot be read"))?;
-        let expiry = std::time::UNIX_EPOCH.checked_add(Duration::from_millis(ends));
+        let expiry = std::time::UNIX_EPOCH.checked_add(ends - Instant::EPOCH);
         let token = Some(given.session_token().to_owned());
         let credentials = Credentials::new(given.access_key_id(), given.secret_access_key(), token, expiry, "ebb-target");
         Ok((credentials, ends))

@@ -1,9 +1,9 @@
 //! The system's clock. Only this module reads the time or sleeps; all other code uses an [`ebb_model::Clock`].
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime};
 
 use async_trait::async_trait;
-use ebb_model::{Clock, Millis};
+use ebb_model::{Clock, Instant};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SystemClock;
@@ -11,9 +11,8 @@ pub(crate) struct SystemClock;
 #[async_trait]
 #[allow(clippy::disallowed_methods, reason = "this is the clock that everything else is given")]
 impl Clock for SystemClock {
-    fn now(&self) -> Millis {
-        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        Millis::try_from(since.as_millis()).unwrap_or(Millis::MAX)
+    fn now(&self) -> Instant {
+        Instant::from_system_time(SystemTime::now())
     }
 
     async fn sleep(&self, duration: Duration) {
@@ -29,7 +28,7 @@ mod tests {
     fn counts_milliseconds_since_the_epoch() {
         let year_2024 = 1_704_067_200_000;
         let year_2200 = 7_258_118_400_000;
-        assert!((year_2024..year_2200).contains(&SystemClock.now()));
+        assert!((year_2024..year_2200).contains(&SystemClock.now().as_millis()));
     }
 
     #[tokio::test(start_paused = true)]

@@ -42,6 +42,8 @@ async fn open(place: &Place, stack: &StackRef, session: &str, deps: &KeeperDeps)
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use serde_json::{Value, json};
 
     use crate::lock::testing::{Fixture, T, foreign};
@@ -56,7 +58,7 @@ mod tests {
     async fn only_a_stack_without_a_state_and_a_lock_counts_as_deleted() {
         let fixture = Fixture::new();
         fixture.put_state("Unreadable");
-        fixture.put_lock("FirstDeployment", &foreign(T + 1000));
+        fixture.put_lock("FirstDeployment", &foreign(T + Duration::from_secs(1)));
         for (stack, is_deleted) in [("Gone", json!(true)), ("Unreadable", Value::Null), ("FirstDeployment", Value::Null)] {
             for (ms, result) in [(7_200_000, "Kept"), (3_600_000, "KeptLonger")] {
                 let answer = keep(stack, ms, &fixture).await.unwrap();

@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::list::{Deleting, HeldLock, HowFar};
 use ebb_api::progress::waits::Wait;
 use ebb_api::progress::{Awaited, ResourceProgress, RunProgress};
 use ebb_engine::Graph;
 use ebb_engine::lock::{Identity, Reading};
-use ebb_model::{ExecutionArn, Millis, Result, Run, RunError, StackRef, text};
+use ebb_model::{ExecutionArn, Instant, Result, Run, RunError, StackRef, text};
 use ebb_runtime::machines::Machine;
 use ebb_runtime::runs::run_in;
 use ebb_store::cdkd::state_file;
@@ -21,7 +22,7 @@ pub const MAX_RUNNING: i32 = 50;
 
 pub struct Teardown {
     pub run: Arc<Run>,
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// Whether its stack is one of the site. Other stacks can have the same name.
     pub is_listed: bool,
     /// `None` if the stack is in another account, or if nothing is planned yet.
@@ -40,9 +41,9 @@ pub struct Active {
     pub name: String,
     pub construct_path: Option<String>,
     pub resource_type: String,
-    pub ms: Millis,
+    pub took: Duration,
     /// Nine of ten deletes of this type take less time. `None` unless this one has taken longer.
-    pub usual: Option<Millis>,
+    pub usual: Option<Duration>,
 }
 
 impl Teardown {
@@ -69,7 +70,7 @@ pub async fn teardowns(site: Option<&Site>, deps: &OverviewDeps) -> Result<Vec<T
 }
 
 /// The run of an execution, as its keeper has it. A dry run has no keeper.
-pub(crate) async fn run_of(execution: &str, started_at: Millis, deps: &OverviewDeps) -> Result<Option<Arc<Run>>> {
+pub(crate) async fn run_of(execution: &str, started_at: Instant, deps: &OverviewDeps) -> Result<Option<Arc<Run>>> {
     if let Some(run) = deps.runs.get(execution) {
         return Ok(Some(run));
     }
@@ -90,7 +91,7 @@ pub async fn wait(run: &Run, deps: &OverviewDeps) -> Result<Option<Wait>> {
         return Ok(None);
     }
     let (bucket, identity) = (deps.services.accounts.bucket(run).await?, Identity::from_run(run));
-    let until = run.timestamp.saturating_add(run.options.lock_wait.saturating_mul(1000));
+    let until = run.timestamp + Duration::from_secs(run.options.lock_wait);
     for key in std::iter::once(run.key()).chain(lock::tree(&*bucket, run).await?) {
         let Some(object) = bucket.get(&key.lock()).await? else { continue };
         if !matches!(Reading::parse(&object.body), Reading::Lock(held) if held.is(&identity)) {
@@ -110,8 +111,9 @@ async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result
     let Some(recorded) = record::read(bucket, run).await? else { return Ok(None) };
     let record = recorded.record;
     let graph = state_file::graph(bucket, &record).await;
-    let RunProgress { resources, left_ms, .. } = RunProgress::from_record(&record, graph.as_ref(), deps.services.clock.now());
-    let usual: HashMap<&str, Millis> = graph.iter().flat_map(Graph::nodes).map(|node| (node.id.as_str(), usual(node))).collect();
+    let RunProgress { resources, time_left, .. } = RunProgress::from_record(&record, graph.as_ref(), deps.services.clock.now());
+    let usual: HashMap<&str, Duration> =
+        graph.iter().flat_map(Graph::nodes).map(|node| (node.id.as_str(), usual(node))).collect();
     let own = format!("{}/", run.stack);
     let waiting = resources.iter().filter(|one| one.wait.is_some_and(|wait| wait.awaited != Awaited::Delete)).cloned().collect();
     let mut active = Vec::new();
@@ -119,23 +121,23 @@ async fn progress(run: &Run, site: Option<&Site>, deps: &OverviewDeps) -> Result
         if !row.is_being_deleted() {
             continue;
         }
-        let Some(ms) = resource.ms else { continue };
+        let Some(took) = resource.took else { continue };
         active.push(Active {
             name: text::display(id.strip_prefix(&own).unwrap_or(id)),
             construct_path: row.construct_path.clone(),
             resource_type: resource.resource_type,
-            ms,
-            usual: usual.get(id.as_str()).copied().filter(|usual| ms > *usual),
+            took,
+            usual: usual.get(id.as_str()).copied().filter(|usual| took > *usual),
         });
     }
-    active.sort_by(|a, b| (b.ms, &a.name).cmp(&(a.ms, &b.name)));
-    let how_far = HowFar { deleted: record.counts().deleted, resources: record.resources.len(), left_ms };
+    active.sort_by(|a, b| (b.took, &a.name).cmp(&(a.took, &b.name)));
+    let how_far = HowFar { deleted: record.counts().deleted, resources: record.resources.len(), time_left };
     Ok(Some(TeardownProgress { how_far, active, waiting }))
 }
 
 /// Returns the time within which nine of ten deletes of such a resource end, but at least 30 seconds. A few seconds more or less
 /// are nothing to tell a person about.
-fn usual(node: &ebb_engine::Node) -> Millis {
+fn usual(node: &ebb_engine::Node) -> Duration {
     let seconds = ebb_catalog::find(&node.row.resource_type).times_of(&node.row.properties).p90;
-    Millis::from(seconds.max(30)) * 1000
+    Duration::from_secs(u64::from(seconds.max(30)))
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use ebb_api::payload::{PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_engine::lock::{Identity, LockBody};
 use ebb_engine::{Guardrails, RunRecord, TaskOutcome, TaskResult, migrate};
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Execution, Millis, Object, Run, RunError, StackKey, run_id};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Execution, Instant, Object, Run, RunError, StackKey, run_id};
 use ebb_runtime::runs::{parse_arn, started};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ use crate::check::{CheckAnswer, check};
 use crate::deps::PlannerDeps;
 use crate::handlers::planner::handle;
 
-pub(crate) const T: Millis = 1_765_000_000_000;
+pub(crate) const T: Instant = Instant::from_millis(1_765_000_000_000);
 pub(crate) const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:nightly-7";
 pub(crate) const BUCKET: &str = "cdkd-state-123456789012";
 
@@ -189,8 +189,8 @@ impl Fixture {
         migrate::run_record(self.object(&run.key().run_record(&run.run_id)).expect("a record").as_bytes()).unwrap()
     }
 
-    pub(crate) async fn wait(&self, millis: Millis) {
-        self.deps.services.clock.sleep(Duration::from_millis(millis)).await;
+    pub(crate) async fn wait(&self, millis: Duration) {
+        self.deps.services.clock.sleep(millis).await;
     }
 }
 

@@ -7,7 +7,7 @@ use ebb_api::list::HeldLock;
 use ebb_engine::keeps::{Kept, is_meant_for, refuse_kept_by};
 use ebb_engine::lock::Reading;
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::{Bucket, Clock, Millis, Refusal, Result, RunResult, StackKey, When};
+use ebb_model::{Bucket, Clock, Instant, Refusal, Result, RunResult, StackKey, When};
 use futures::future::join;
 
 use crate::bucket::{expiry, if_unchanged};
@@ -59,7 +59,7 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
     let etag = before.map(|object| object.etag);
     let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
-    tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
+    tracing::info!(stack = %key.stack, region = %key.region, until = kept.until.as_millis(), "kept");
     let needed = clock.now()..kept.until;
     reply(Keeping::Kept(kept), needed, bucket, clock, key).await
 }
@@ -69,7 +69,7 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept:
 /// the request asks for.
 async fn reply(
     keeping: Keeping,
-    needed: Range<Millis>,
+    needed: Range<Instant>,
     bucket: &dyn Bucket,
     clock: &dyn Clock,
     key: &StackKey,
@@ -98,7 +98,7 @@ async fn reply(
 pub enum Ending {
     Any,
     /// Only the one that a page has shown, which lasts until then. `None` for one that cannot be read.
-    Shown(Option<Millis>),
+    Shown(Option<Instant>),
 }
 
 /// Removes a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.

@@ -12,7 +12,7 @@ use ebb_engine::lock::{
     Acquire, Acquired, AcquiredBy, Close, Closed, FenceView, Identity, LockError, ReadAt, Reading, Release, Released, Renew,
     Renewed, fence,
 };
-use ebb_model::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey, text};
+use ebb_model::{Bucket, BucketError, Clock, Instant, Result, Run, RunError, RunResult, StackKey, text};
 pub use foreign::{in_the_way, is_held_by_other};
 pub(crate) use foreign::{is_held, locked_parent};
 pub(crate) use tree::with_journals;
@@ -23,7 +23,7 @@ use crate::{at_once, purge};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Held {
     pub key: StackKey,
-    pub expires_at: Millis,
+    pub expires_at: Instant,
     pub acquired_by: AcquiredBy,
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_engine::previews::records::{self, Records};
 use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
 use ebb_model::pull_request::Repository;
-use ebb_model::time::duration::DAY;
+use ebb_model::time::days;
 use ebb_model::{Bucket, Clock, Result, RunError, RunResult, StackKey, root_of};
 
 use crate::bucket::if_unchanged::{Edit, Update};
@@ -81,7 +81,7 @@ pub(crate) async fn drop_stale(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &
         };
     }
     // A run that reports now may know of a stack that is newer than the listing.
-    let yesterday = clock.now().saturating_sub(DAY);
+    let yesterday = clock.now() - days(1);
     for Records { repository, .. } in &all {
         let drop_gone = |records: &mut Records| {
             records.previews.retain(|record| {

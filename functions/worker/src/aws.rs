@@ -66,14 +66,14 @@ impl ProviderFactory for AwsProviders {
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::Target;
+    use ebb_model::{Instant, Target};
     use ebb_testing::VirtualClock;
 
     use super::*;
 
     #[tokio::test]
     async fn clients_are_cached_by_role_run_and_region() {
-        let clock = Arc::new(VirtualClock::starting_at(0));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::EPOCH));
         let providers = AwsProviders::new(Arc::new(Sessions::from_config(SdkConfig::builder().build(), clock)), false, None);
         let run = crate::tests::bench::fixture().request.run;
         let target = |external_id: Option<&str>| Target {

@@ -2,6 +2,7 @@
 //! delete. Until the last step, the provider works behind a read-only fence, so no check can change anything in AWS.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::payload::DeleteRequest;
 use ebb_engine::task::OwnerQuestion;
@@ -9,7 +10,7 @@ use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
 use ebb_model::cdkd::state::{Origin, Schemas, record_set_group};
 use ebb_model::provider::blockers::Checked;
 use ebb_model::{
-    Bucket, CallbackContext, Code, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
+    Bucket, CallbackContext, Code, Context, Fence, Instant, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
 };
 use ebb_providers::with_fence;
 use ebb_store::marks::retained::is_saved_meanwhile;
@@ -27,7 +28,7 @@ use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row};
 type Attempt<T> = Result<T, Box<TaskResult>>;
 
 /// Runs one task and returns its result. That of a preflight check is always `Checked`, even if the check could not be made.
-pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
+pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Instant) -> TaskResult {
     let job = Job { run: &request.run, task: &request.task, key, logical_id, deps, started };
     let result = job.steps().await.unwrap_or_else(|result| *result);
     match (&result.outcome, &result.reason, &result.message) {
@@ -36,7 +37,7 @@ pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &s
         // The check could not be made.
         (TaskOutcome::InProgress, Some(reason), message) => {
             let unknown = Preflight::Unknown { reason: reason.clone(), message: message.clone().unwrap_or_default() };
-            TaskResult { outcome: TaskOutcome::Checked(unknown), reason: None, message: None, callback_delay_ms: None, ..result }
+            TaskResult { outcome: TaskOutcome::Checked(unknown), reason: None, message: None, callback_delay: None, ..result }
         }
         // Ebb makes no call for this resource, so nothing can refuse it.
         _ => TaskResult::new(&result.id, result.step, TaskOutcome::Checked(Preflight::Clear)),
@@ -54,7 +55,7 @@ struct Job<'a> {
     logical_id: &'a str,
     deps: &'a Deps,
     /// When this invocation began.
-    started: Millis,
+    started: Instant,
 }
 
 /// The task's resource, with what a call of its provider needs.
@@ -204,7 +205,7 @@ impl Job<'_> {
             async { if self.is_read_only() { Ok(()) } else { fence.check().await } },
             row::read(&blank, bucket, self.key, self.logical_id, self.task, self.run, schemas)
         );
-        open.map_err(|closed| Box::new(after(blank, 5_000).because(closed.reason, &closed.message)))?;
+        open.map_err(|closed| Box::new(after(blank, Duration::from_secs(5)).because(closed.reason, &closed.message)))?;
         row
     }
 

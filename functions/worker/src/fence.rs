@@ -2,21 +2,22 @@
 //! and allows it. The rules are in `ebb_engine::lock`.
 
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_engine::lock::{FenceView, Shut};
-use ebb_model::{Bucket, Clock, DeleteError, Fence, Millis, Run, StackKey};
+use ebb_model::{Bucket, Clock, DeleteError, Fence, Instant, Run, StackKey};
 use ebb_store::lock::read_fence;
 
 /// If the last reading is older than this, `check` reads the lock again, although the reading may still be valid.
-const FRESH: Millis = 5_000;
+const FRESH: Duration = Duration::from_secs(5);
 
 pub(crate) struct LockFence {
     bucket: Arc<dyn Bucket>,
     clock: Arc<dyn Clock>,
     key: StackKey,
     run: Run,
-    last: Mutex<Option<(Millis, FenceView)>>,
+    last: Mutex<Option<(Instant, FenceView)>>,
 }
 
 impl LockFence {
@@ -26,7 +27,7 @@ impl LockFence {
     }
 
     /// Returns the last reading of the lock with its time, or `None` before the first.
-    fn last(&self) -> Option<(Millis, FenceView)> {
+    fn last(&self) -> Option<(Instant, FenceView)> {
         self.last.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
@@ -36,7 +37,7 @@ impl Fence for LockFence {
     async fn check(&self) -> Result<(), DeleteError> {
         let now = self.clock.now();
         if let Some((read_at, view)) = self.last()
-            && now.saturating_sub(read_at) <= FRESH
+            && now - read_at <= FRESH
             && view.is_open(now)
         {
             return Ok(());

@@ -12,7 +12,7 @@ use ebb_engine::stored::list::{Entry, List};
 use ebb_engine::{Guardrails, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Proof, Schemas};
 use ebb_model::{
-    Bucket, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Provider, Resource, ResourceId, Row, Run, RunError, Scope,
+    Bucket, Code, Context, DeleteError, ErrorKind, Instant, Preflight, Provider, Resource, ResourceId, Row, Run, RunError, Scope,
 };
 use ebb_providers::with_fence;
 use ebb_store::leftovers;
@@ -119,7 +119,7 @@ impl Check<'_> {
             }
         };
         let resource_of = |row: &Row| row.to_resource(&run.key(), true).ok();
-        let left_at = found.as_ref().map_or(0, |found| found.entry.left_state_at());
+        let left_at = found.as_ref().map_or(Instant::EPOCH, |found| found.entry.left_state_at());
         if found.as_ref().is_some_and(|found| found.entry.facts.was_candidate)
             && let Some(namesake) = self.namesake(resource).await
         {
@@ -172,7 +172,7 @@ impl Check<'_> {
 
     /// Returns why a part of another leftover must not or need not be deleted, or `None` if it may be. A part stays with a whole
     /// that someone else has. It needs a proof of its own only if its whole has none.
-    async fn judge_part(self, part: &Resource, whole: &Resource, left_at: Millis) -> Option<Preflight> {
+    async fn judge_part(self, part: &Resource, whole: &Resource, left_at: Instant) -> Option<Preflight> {
         let has_proof = match self.standing(whole, left_at).await.map(|stop| stop.preflight) {
             None => self.prove(whole).await.is_ok(),
             Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,
@@ -202,7 +202,7 @@ impl Check<'_> {
 
     /// Returns a stop if the resource is gone, someone else has had it since it was left, it has the protect tag or unlisted
     /// copies, or AWS does not answer. Returns `None` otherwise.
-    async fn standing(self, resource: &Resource, left_at: Millis) -> Option<Stop> {
+    async fn standing(self, resource: &Resource, left_at: Instant) -> Option<Stop> {
         // If AWS does not say, the next questions do.
         if self.provider.exists(resource, self.ctx).await == Ok(false) {
             return Some(gone().into());

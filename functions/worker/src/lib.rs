@@ -84,8 +84,8 @@ pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, F
     let (key, logical_id) = address(&request)?;
     let result = delete::work(&request, &key, logical_id, deps, started).await;
     let ended_at = deps.services.clock.now();
-    let ms = ended_at.saturating_sub(started);
-    let result = fit(&request.run, TaskResult { ms, ended_at, retry: request.retry, ..result }, deps).await;
+    let took = ended_at - started;
+    let result = fit(&request.run, TaskResult { took, ended_at, retry: request.retry, ..result }, deps).await;
     if result.outcome == TaskOutcome::Deleted {
         keep(&request.run, &result, deps).await;
     }
@@ -99,7 +99,7 @@ pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, F
         outcome = ?result.outcome,
         already = result.already,
         reason = result.reason.as_ref().map(|reason| reason.name()),
-        ms,
+        ms = ebb_model::time::millis(took),
         "task done"
     );
     Ok(result)

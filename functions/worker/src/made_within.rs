@@ -8,7 +8,7 @@ use ebb_engine::stored::list::Entry;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::request::MadeWithin;
 use ebb_model::time::words;
-use ebb_model::{Context, DeleteError, Millis, Provider, Resource};
+use ebb_model::{Context, DeleteError, Instant, Provider, Resource};
 
 /// Returns why the resource of `entry` may be someone else's, or `None` if AWS agrees that it was made `within` these dates.
 pub(crate) async fn doubt(
@@ -31,7 +31,7 @@ pub(crate) async fn doubt(
 }
 
 /// Tells a person why the date of AWS is no proof.
-fn why_undated(created_at: Option<Millis>) -> String {
+fn why_undated(created_at: Option<Instant>) -> String {
     match created_at {
         Some(at) => {
             format!("AWS created it on {}, and no deployment of the preview is known to have done that", words::in_utc(at))

@@ -1,23 +1,25 @@
 //! Converts a provider's answer into the result of a task.
 
+use std::time::Duration;
+
 use ebb_engine::{TaskOutcome, TaskResult};
 use ebb_model::provider::blockers::Findings;
-use ebb_model::{CallbackContext, Code, DeleteError, ErrorKind, Millis, Preflight, Progress, Resource, RunError};
+use ebb_model::{CallbackContext, Code, DeleteError, ErrorKind, Preflight, Progress, Resource, RunError};
 
 use crate::redact::redact;
 
 /// The callback delay after a closed fence. In the meantime, the planner reads the lock.
-const CLOSED: Millis = 5_000;
+const CLOSED: Duration = Duration::from_secs(5);
 
-/// A result that is still in progress: the worker is called again after `ms`.
-pub(crate) fn after(blank: TaskResult, ms: Millis) -> TaskResult {
-    TaskResult { outcome: TaskOutcome::InProgress, callback_delay_ms: Some(ms), ..blank }
+/// A result that is still in progress: the worker is called again after `delay`.
+pub(crate) fn after(blank: TaskResult, delay: Duration) -> TaskResult {
+    TaskResult { outcome: TaskOutcome::InProgress, callback_delay: Some(delay), ..blank }
 }
 
 /// Returns the result of a task whose state or other input could not be read, so its status is unknown. It is tried again in ten
 /// seconds.
 pub(crate) fn unavailable(blank: TaskResult, error: &RunError) -> TaskResult {
-    after(blank, 10_000).because(Code::Unavailable, &error.to_string())
+    after(blank, Duration::from_secs(10)).because(Code::Unavailable, &error.to_string())
 }
 
 /// The result of a delete, with the callback context for the next call.
@@ -41,9 +43,8 @@ pub(crate) fn delete_result(
             TaskResult { message, final_snapshot, callback_context: None, ..settled(TaskOutcome::Deleted) }
         }
         Ok(Progress::InProgress { callback_delay, message, .. }) => {
-            let ms = Millis::try_from(callback_delay.as_millis()).unwrap_or(Millis::MAX);
             let message = Some(redact(&message, resource)).filter(|message| !message.is_empty());
-            TaskResult { reason, message, remedy, ..after(blank, ms) }
+            TaskResult { reason, message, remedy, ..after(blank, callback_delay) }
         }
         Ok(Progress::Skipped { reason, message }) => settled(TaskOutcome::Skipped).because(reason, &redact(&message, resource)),
         Err(error) => {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_engine::{Task, TaskResult, delete};
-use ebb_model::{CallbackContext, Context, Fence, Millis, Progress};
+use ebb_model::time::millis;
+use ebb_model::{CallbackContext, Context, Fence, Instant, Progress};
 use ebb_providers::with_fence;
 
 use crate::blockers;
@@ -14,9 +15,9 @@ use crate::outcome::delete_result;
 use crate::redact::redact;
 
 /// After this time the worker returns, unless the planner allows a longer wait for a delete in progress.
-pub(crate) const SOFT_BUDGET: Millis = 10_000;
+pub(crate) const SOFT_BUDGET: Duration = Duration::from_secs(10);
 /// The longest wait that the planner can allow. With the last call and its retries, it fits into the function's minute.
-const LONGEST_WAIT: Millis = 30_000;
+const LONGEST_WAIT: Duration = Duration::from_secs(30);
 /// The limits of the time between two polls, which is a sixtieth of the time that the delete has taken so far.
 const SHORTEST_INTERVAL: Duration = Duration::from_millis(200);
 const LONGEST_INTERVAL: Duration = Duration::from_secs(5);
@@ -28,7 +29,7 @@ pub(crate) struct Polling<'a> {
     /// The task only looks whether a delete has ended.
     pub(crate) is_read_only: bool,
     /// When this invocation began.
-    pub(crate) started: Millis,
+    pub(crate) started: Instant,
 }
 
 impl Polling<'_> {
@@ -66,8 +67,8 @@ impl Polling<'_> {
     }
 
     /// Returns how long the planner lets the task wait for a delete in progress, at most `LONGEST_WAIT`.
-    fn max_wait(&self) -> Millis {
-        self.task.max_wait_ms.min(LONGEST_WAIT)
+    fn max_wait(&self) -> Duration {
+        self.task.max_wait.min(LONGEST_WAIT)
     }
 
     /// How long to sleep after the call that had `ctx` and answered `next`. `None` if the worker has to return to the planner.
@@ -81,7 +82,7 @@ impl Polling<'_> {
         // A changed callback context is returned sooner, so that the planner can store it.
         let is_changed = *next != self.task.callback_context;
         let until = self.started + if is_changed { self.max_wait().min(SOFT_BUDGET) } else { self.max_wait() };
-        let left = Duration::from_millis(until.saturating_sub(ctx.clock.now()));
+        let left = until - ctx.clock.now();
         // A delete in progress may end sooner than expected, so it is polled. After an error, the whole delay is waited.
         let interval = Duration::from_millis(millis(ctx.since(ctx.started_at)) / 60).clamp(SHORTEST_INTERVAL, LONGEST_INTERVAL);
         let wait = match next.error {
@@ -90,11 +91,7 @@ impl Polling<'_> {
             None if left >= SHORTEST_INTERVAL => callback_delay.min(interval).min(left),
             None => callback_delay.min(interval),
         };
-        let fits = callback_delay.is_zero() || (!wait.is_zero() && ctx.clock.now() + millis(wait) <= until);
+        let fits = callback_delay.is_zero() || (!wait.is_zero() && ctx.clock.now() + wait <= until);
         fits.then_some(wait)
     }
-}
-
-fn millis(duration: Duration) -> Millis {
-    Millis::try_from(duration.as_millis()).unwrap_or(Millis::MAX)
 }

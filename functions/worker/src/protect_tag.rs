@@ -4,6 +4,7 @@
 //! The check reads the tags of all other data, too, because IAM knows the tag only in one spelling, and not for every type.
 
 use std::borrow::Cow;
+use std::time::Duration;
 
 use ebb_catalog::containers;
 use ebb_catalog::containers::Container;
@@ -17,7 +18,7 @@ use ebb_model::{CallbackContext, Code, Context, DeleteError, ErrorKind, Prefligh
 use crate::outcome::{after, preflight_result};
 
 /// The time until the next try after an error that can pass.
-const READ_AGAIN: u64 = 10_000;
+const READ_AGAIN: Duration = Duration::from_secs(10);
 
 /// What the delete of a resource may empty.
 struct Emptied<'a> {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use ebb_engine::{RetainedCheck, Task, TaskOutcome, TaskResult};
-use ebb_model::{Bucket, Context, DeleteError, Millis, Preflight, Provider, Resource, Row, Run, StackKey};
+use ebb_model::{Bucket, Context, DeleteError, Instant, Preflight, Provider, Resource, Row, Run, StackKey};
 use ebb_providers::with_fence;
 
 use crate::Deps;
@@ -24,7 +24,7 @@ pub(crate) struct Retained<'a> {
 
 /// Asks AWS whether a retained resource still exists, and which entries of its marks have ended. The result has `already` only if
 /// AWS says that the resource does not exist.
-pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps: &Deps, soft_deadline: Millis) -> TaskResult {
+pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps: &Deps, soft_deadline: Instant) -> TaskResult {
     let Retained { run, task, check, key, row } = retained;
     let blank = TaskResult::new(&task.id, task.step, TaskOutcome::InProgress);
     let resource = match row.to_resource(key, true) {
@@ -39,7 +39,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
     let ctx = Context {
         run,
         started_at: task.started_at,
-        deployed_at: 0,
+        deployed_at: Instant::EPOCH,
         parent_stays: false,
         own_contents: None,
         whole_goes: false,
@@ -77,7 +77,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
 }
 
 /// Returns when AWS created the resource of a probe, or `None` if the check asks for no date or AWS gives none.
-async fn date(provider: &dyn Provider, resource: &Resource, check: &RetainedCheck, ctx: &Context<'_>) -> Option<Millis> {
+async fn date(provider: &dyn Provider, resource: &Resource, check: &RetainedCheck, ctx: &Context<'_>) -> Option<Instant> {
     let resource = check.probe.as_ref()?.to_date(resource)?;
     provider.current(&resource, ctx).await.ok()?.created_at
 }

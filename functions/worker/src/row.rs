@@ -1,6 +1,8 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
+use std::time::Duration;
+
 use ebb_engine::stored::record::LogGroup;
 use ebb_engine::{Fate, RetainedCheck, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_model::cdkd::state::{Schemas, is_journal_id};
@@ -40,7 +42,8 @@ pub(crate) async fn read(
     let file =
         state_file::read_accepting(bucket, key, Schemas::ALL).await.map_err(unread)?.filter(can_have_it).ok_or_else(|| {
             // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
-            after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
+            after(blank.clone(), Duration::from_secs(5))
+                .because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
         })?;
     // Ebb's administrator may have withdrawn the schema since the run began.
     if let Some(why) = schemas.why_not("the state", file.doc.newer_schema()) {

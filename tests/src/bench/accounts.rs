@@ -5,8 +5,8 @@ pub(crate) mod app;
 pub(crate) mod organization;
 
 use std::error::Error;
+use std::time::Duration;
 
-use ebb_model::Millis;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ const MOST_MESSAGE: usize = 256 * 1024;
 /// For how many of these stacks, with their long names and their owners, a notice must have room.
 const LEAST_ROOM_OF_NOTICE: usize = 450;
 /// The timeout of the functions.
-const MOST_MS: Millis = 60_000;
+const LONGEST_FUNCTION: Duration = Duration::from_mins(1);
 /// By how much the requests for each account may grow with the number of accounts.
 const MOST_GROWTH: f64 = 1.05;
 
@@ -48,7 +48,8 @@ pub struct Swept {
     pub cause_bytes: usize,
     pub event_bytes: usize,
     pub mail_bytes: usize,
-    pub function_ms: Millis,
+    #[serde(rename = "function_ms", with = "ebb_model::time::in_millis")]
+    pub function_time: Duration,
     /// To S3, STS, Lambda, Step Functions, EventBridge and SNS.
     pub requests: usize,
 }
@@ -99,7 +100,7 @@ impl Swept {
             ("a Cause", self.cause_bytes <= MOST_CAUSE),
             ("an event", self.event_bytes <= MOST_MESSAGE),
             ("a mail", self.mail_bytes <= MOST_MESSAGE),
-            ("a function's time", self.function_ms <= MOST_MS),
+            ("a function's time", self.function_time <= LONGEST_FUNCTION),
         ];
         limits.into_iter().find_map(|(limit, holds)| (!holds).then_some(limit))
     }

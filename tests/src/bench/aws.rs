@@ -1,6 +1,8 @@
 //! Estimates the duration and the price of teardowns with the latencies of AWS.
 
-use ebb_model::{Millis, RunError};
+use std::time::Duration;
+
+use ebb_model::RunError;
 use serde::Serialize;
 
 use super::corpus::SLOW;
@@ -41,9 +43,10 @@ pub struct OnAws {
 pub fn measure(templates: &[Template], draws: usize, requests: &Lock) -> Result<OnAws, RunError> {
     let latencies = Latencies::on_aws(requests);
     let mut random = fastrand::Rng::with_seed(1);
-    let (mut all, mut small, mut waves, mut dollars) = ((0, 0), (0, 0), (0, 0), Vec::new());
+    let nothing = (Duration::ZERO, Duration::ZERO);
+    let (mut all, mut small, mut waves, mut dollars) = (nothing, nothing, nothing, Vec::new());
     let (mut all_dollars, mut teardowns) = (0.0, 0);
-    let add = |sum: &mut (Millis, Millis), makespan, critical| *sum = (sum.0 + makespan, sum.1 + critical);
+    let add = |sum: &mut (Duration, Duration), makespan, critical| *sum = (sum.0 + makespan, sum.1 + critical);
     for template in templates {
         let graph = template.graph()?;
         for _ in 0..draws {
@@ -60,7 +63,7 @@ pub fn measure(templates: &[Template], draws: usize, requests: &Lock) -> Result<
             }
         }
     }
-    let over = |(makespan, critical): (Millis, Millis)| makespan as f64 / critical as f64;
+    let over = |(makespan, critical): (Duration, Duration)| makespan.div_duration_f64(critical);
     Ok(OnAws {
         aws_over_critical: over(all),
         aws_over_critical_small: over(small),

@@ -1,14 +1,17 @@
 //! Measures the duration of teardowns for all graphs of real stacks.
 
-use ebb_model::{Millis, RunError};
+use std::time::Duration;
+
+use ebb_model::RunError;
+use ebb_model::time::millis;
 use serde::Serialize;
 
 use super::graphs::Template;
 use super::latency::Latencies;
 use super::makespan::{self, Teardown};
 
-/// A stack with a critical path of this many milliseconds or more counts as slow.
-pub(super) const SLOW: Millis = 30_000;
+/// A stack with a critical path of this length or more counts as slow.
+pub(super) const SLOW: Duration = Duration::from_secs(30);
 
 /// The results. `ebb` is the duration with Ebb, `levels` that with cdkd, which deletes level by level, and `floor` the shortest
 /// duration that waves allow. For `levels` there is no overhead: each next level starts at once.
@@ -31,10 +34,10 @@ pub struct Makespan {
     pub levels_over_ebb_p50: f64,
     pub levels_over_ebb_p90: f64,
     /// On the other stacks: how many milliseconds Ebb, and the floor, take longer than the critical path.
-    pub small_behind_p50_ms: Millis,
-    pub small_behind_p90_ms: Millis,
-    pub small_behind_max_ms: Millis,
-    pub small_floor_p90_ms: Millis,
+    pub small_behind_p50_ms: u64,
+    pub small_behind_p90_ms: u64,
+    pub small_behind_max_ms: u64,
+    pub small_floor_p90_ms: u64,
     pub transitions_per_resource: f64,
     pub waves_per_resource: f64,
     pub worker_seconds_per_resource: f64,
@@ -50,7 +53,7 @@ pub struct Makespan {
 pub fn measure(templates: &[Template], draws: usize) -> Result<Makespan, RunError> {
     let mut random = fastrand::Rng::with_seed(1);
     let mut all = Makespan::default();
-    let (mut critical_sum, mut levels_sum, mut floor_sum) = (0, 0, 0);
+    let (mut critical_sum, mut levels_sum, mut floor_sum) = (Duration::ZERO, Duration::ZERO, Duration::ZERO);
     let mut sum = Teardown::default();
     let (mut ratios, mut floors, mut behind, mut floor_behind, mut dollars) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new(), Vec::new());
@@ -71,13 +74,13 @@ pub fn measure(templates: &[Template], draws: usize) -> Result<Makespan, RunErro
                 makespan: sum.makespan + ebb.makespan,
                 waves: sum.waves + ebb.waves,
                 drag: sum.drag + ebb.drag,
-                worker_ms: sum.worker_ms + ebb.worker_ms,
+                worker_time: sum.worker_time + ebb.worker_time,
                 events: sum.events.max(ebb.events),
                 ..sum
             };
             if critical >= SLOW {
-                ratios.push(levels as f64 / ebb.makespan as f64);
-                floors.push(levels as f64 / floor as f64);
+                ratios.push(levels.div_duration_f64(ebb.makespan));
+                floors.push(levels.div_duration_f64(floor));
             } else {
                 behind.push(ebb.makespan.saturating_sub(critical));
                 floor_behind.push(floor.saturating_sub(critical));
@@ -93,9 +96,9 @@ pub fn measure(templates: &[Template], draws: usize) -> Result<Makespan, RunErro
     behind.sort_unstable();
     floor_behind.sort_unstable();
     dollars.sort_by(f64::total_cmp);
-    all.ebb_over_critical = sum.makespan as f64 / critical_sum as f64;
-    all.levels_over_critical = levels_sum as f64 / critical_sum as f64;
-    all.floor_over_critical = floor_sum as f64 / critical_sum as f64;
+    all.ebb_over_critical = sum.makespan.div_duration_f64(critical_sum);
+    all.levels_over_critical = levels_sum.div_duration_f64(critical_sum);
+    all.floor_over_critical = floor_sum.div_duration_f64(critical_sum);
     all.won_share_over_30s = share(&ratios, 1.0);
     all.floor_won_share_over_30s = share(&floors, 1.0);
     all.won_within_5_percent_over_30s = share(&ratios, 1.0 / 1.05);
@@ -103,17 +106,17 @@ pub fn measure(templates: &[Template], draws: usize) -> Result<Makespan, RunErro
     all.levels_over_ebb_p10 = at(&ratios, 0.1);
     all.levels_over_ebb_p50 = at(&ratios, 0.5);
     all.levels_over_ebb_p90 = at(&ratios, 0.9);
-    all.small_behind_p50_ms = at(&behind, 0.5);
-    all.small_behind_p90_ms = at(&behind, 0.9);
-    all.small_behind_max_ms = at(&behind, 1.0);
-    all.small_floor_p90_ms = at(&floor_behind, 0.9);
+    all.small_behind_p50_ms = millis(at(&behind, 0.5));
+    all.small_behind_p90_ms = millis(at(&behind, 0.9));
+    all.small_behind_max_ms = millis(at(&behind, 1.0));
+    all.small_floor_p90_ms = millis(at(&floor_behind, 0.9));
     all.transitions_per_resource = per_resource(transitions);
     all.waves_per_resource = per_resource(sum.waves);
-    all.worker_seconds_per_resource = per_resource(sum.worker_ms) / 1000.0;
+    all.worker_seconds_per_resource = per_resource(millis(sum.worker_time)) / 1000.0;
     all.events_max = sum.events;
     all.usd_per_100_resources_max = at(&dollars, 1.0);
     all.usd_per_100_resources = dollars.iter().sum::<f64>() / dollars.len().max(1) as f64;
-    all.wave_drag = sum.drag as f64 / sum.makespan as f64;
+    all.wave_drag = sum.drag.div_duration_f64(sum.makespan);
     Ok(all)
 }
 

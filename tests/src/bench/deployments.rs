@@ -13,7 +13,6 @@ use super::planner::{peak_bytes, reset_peak};
 use super::scale::App;
 
 const RECORDED: u64 = 25;
-const HOUR: u64 = 3_600_000;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Deployments {
@@ -58,7 +57,7 @@ fn with(deployments: u64, mut history: RecordedHistory) -> RecordedHistory {
     for round in (1..deployments / RECORDED).rev() {
         for version in history.versions.iter().filter(|version| is_state(version)) {
             let body = version.body.as_ref().map(|body| body.replace("Control-", &format!("Control{round}")));
-            earlier.push(RecordedVersion { key: version.key.clone(), at: version.at - round * HOUR, body });
+            earlier.push(RecordedVersion { key: version.key.clone(), at: version.at - Duration::from_hours(round), body });
         }
     }
     history.versions.splice(0..0, earlier);
@@ -69,7 +68,7 @@ async fn count(deployments: u64, history: &RecordedHistory) -> Result<Cost, Fail
     let app = App::empty(&[], RequestCounter::as_on_aws())?;
     history.write_to(&app.bucket.memory);
     let clock = &app.services.clock;
-    clock.sleep(Duration::from_millis((history.ended_at() + HOUR).saturating_sub(clock.now()))).await;
+    clock.sleep(history.ended_at() + Duration::from_hours(1) - clock.now()).await;
     reset_peak();
     app.tear_down(&json!({"stack": history.stack, "region": "us-east-1", "confirm": history.stack})).await?;
     let requests = app.bucket.rules.taken();

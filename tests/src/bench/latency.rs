@@ -1,8 +1,8 @@
 //! The time that AWS needs in addition to the deletes, in milliseconds.
 
 use std::sync::LazyLock;
+use std::time::Duration;
 
-use ebb_model::Millis;
 use serde::Deserialize;
 
 use super::lock::Lock;
@@ -26,18 +26,19 @@ pub(super) struct Times {
 
 #[derive(Deserialize)]
 pub(super) struct Time {
-    pub(super) ms: Millis,
+    #[serde(rename = "ms", with = "ebb_model::time::in_millis")]
+    pub(super) takes: Duration,
 }
 
 impl Times {
     /// The time of a request to S3, such as `GetObject`.
-    pub(super) fn of_s3(&self, operation: &str) -> Millis {
+    pub(super) fn of_s3(&self, operation: &str) -> Duration {
         if operation.starts_with("List") {
-            self.s3_list.ms
+            self.s3_list.takes
         } else if operation.starts_with("Get") || operation.starts_with("Head") {
-            self.s3_read.ms
+            self.s3_read.takes
         } else {
-            self.s3_write.ms
+            self.s3_write.takes
         }
     }
 }
@@ -46,40 +47,48 @@ impl Times {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Latencies {
     /// The first plan, which reads the whole stack.
-    pub first_plan: Millis,
+    pub first_plan: Duration,
     /// Every other plan.
-    pub plan: Millis,
+    pub plan: Duration,
     /// From a plan to the tasks of its wave.
-    pub wave: Millis,
+    pub wave: Duration,
     /// The overhead of a wait.
-    pub wait: Millis,
+    pub wait: Duration,
     /// The requests of a worker before its first call.
-    pub task: Millis,
+    pub task: Duration,
     /// The request with which a worker writes that its resource is deleted.
-    pub result: Millis,
+    pub result: Duration,
     /// The start of a new worker.
-    pub cold_start: Millis,
+    pub cold_start: Duration,
     /// From the last plan to the end of the run.
-    pub end: Millis,
+    pub end: Duration,
 }
 
 impl Latencies {
     /// 150 ms for each wave and no other latency, to measure the planner's decisions only.
-    pub const WAVES: Latencies =
-        Latencies { first_plan: 150, plan: 150, wave: 0, wait: 0, task: 0, result: 0, cold_start: 0, end: 0 };
+    pub const WAVES: Latencies = Latencies {
+        first_plan: Duration::from_millis(150),
+        plan: Duration::from_millis(150),
+        wave: Duration::ZERO,
+        wait: Duration::ZERO,
+        task: Duration::ZERO,
+        result: Duration::ZERO,
+        cold_start: Duration::ZERO,
+        end: Duration::ZERO,
+    };
 
     /// The latencies of AWS, with the measured requests of the functions. Choice and Map states take no time.
     pub fn on_aws(requests: &Lock) -> Self {
         Latencies {
-            first_plan: requests.first_plan_ms + TIMES.task.ms,
-            plan: requests.wave_ms + TIMES.task.ms,
-            wave: TIMES.task.ms,
-            wait: TIMES.wait_state.ms,
-            task: requests.task_ms - TIMES.s3_write.ms,
-            result: TIMES.s3_write.ms,
-            cold_start: TIMES.cold_start.ms,
+            first_plan: requests.first_plan_time + TIMES.task.takes,
+            plan: requests.wave_time + TIMES.task.takes,
+            wave: TIMES.task.takes,
+            wait: TIMES.wait_state.takes,
+            task: requests.task_time - TIMES.s3_write.takes,
+            result: TIMES.s3_write.takes,
+            cold_start: TIMES.cold_start.takes,
             // The last plan ends the run, which takes longer than a wave. Then the teardown ends.
-            end: TIMES.execution_end.ms + requests.finish_ms.saturating_sub(requests.wave_ms),
+            end: TIMES.execution_end.takes + requests.finish_time.saturating_sub(requests.wave_time),
         }
     }
 }

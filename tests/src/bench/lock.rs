@@ -9,7 +9,7 @@ use bytes::Bytes;
 use ebb_api::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
 use ebb_model::aws::Services;
-use ebb_model::{BucketError, Execution, Millis, Preflight, Run, RunResult, run_id};
+use ebb_model::{BucketError, Execution, Instant, Preflight, Run, RunResult, run_id};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
@@ -19,7 +19,7 @@ use serde_json::json;
 use super::latency::TIMES;
 use super::row;
 
-const T: Millis = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:bench";
 const STATE: &str = "cdkd-state-123456789012";
 /// A stack without nested stacks.
@@ -37,10 +37,14 @@ pub struct Lock {
     pub wave_cold: usize,
     /// How long the S3 requests take for the first plan, the slowest other plan, a worker that deletes, and the last plan.
     /// Parallel requests count once.
-    pub first_plan_ms: Millis,
-    pub wave_ms: Millis,
-    pub task_ms: Millis,
-    pub finish_ms: Millis,
+    #[serde(rename = "first_plan_ms", with = "ebb_model::time::in_millis")]
+    pub first_plan_time: Duration,
+    #[serde(rename = "wave_ms", with = "ebb_model::time::in_millis")]
+    pub wave_time: Duration,
+    #[serde(rename = "task_ms", with = "ebb_model::time::in_millis")]
+    pub task_time: Duration,
+    #[serde(rename = "finish_ms", with = "ebb_model::time::in_millis")]
+    pub finish_time: Duration,
     /// The writes, except for the record, of a wave that deleted nothing.
     pub idle_writes: usize,
     /// The number of listings between the first plan and the end.
@@ -60,7 +64,7 @@ pub fn measure() -> Result<Lock, Box<dyn std::error::Error>> {
         tear_down(&mut lock, false).await.map_err(|failure| format!("{failure:?}"))?;
         tear_down(&mut lock, true).await.map_err(|failure| format!("{failure:?}"))?;
         let bytes = row::measure(10_000).await.map_err(|failure| format!("{failure:?}"))?;
-        (lock.state_bytes_10000, lock.worker_bytes_10000, lock.task_ms) = bytes;
+        (lock.state_bytes_10000, lock.worker_bytes_10000, lock.task_time) = bytes;
         Ok(lock)
     })
 }
@@ -92,13 +96,13 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
         let calls = bucket.rules.taken();
         if answer.next == PlanNext::Finish {
             if !cold {
-                (lock.finish, lock.finish_ms) = (calls.len(), took);
+                (lock.finish, lock.finish_time) = (calls.len(), took);
             }
             return Ok(());
         }
         match step {
-            0 => lock.first_plan_ms = took,
-            _ if !cold => lock.wave_ms = lock.wave_ms.max(took),
+            0 => lock.first_plan_time = took,
+            _ if !cold => lock.wave_time = lock.wave_time.max(took),
             _ => {}
         }
         // The first plan reads more, because it prepares the run.
@@ -264,9 +268,9 @@ impl FaultRules for RequestCounter {
         request: impl Future<Output = Result<T, BucketError>> + Send,
     ) -> Result<T, BucketError> {
         self.calls().push(call.to_string());
-        let takes = if self.takes_time.load(Ordering::Relaxed) { TIMES.of_s3(call.operation) } else { 0 };
+        let takes = if self.takes_time.load(Ordering::Relaxed) { TIMES.of_s3(call.operation) } else { Duration::ZERO };
         #[allow(clippy::disallowed_methods, reason = "the runtime's time is paused")]
-        tokio::time::sleep(Duration::from_millis(takes)).await;
+        tokio::time::sleep(takes).await;
         request.await
     }
 

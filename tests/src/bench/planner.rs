@@ -75,10 +75,11 @@ fn one(shape: &'static str, doc: &StateDoc, resources: usize) -> Result<Row, Run
         let start = Instant::now();
         let graph = Graph::build(Node::all([("S", doc)]))?;
         graph_ms = graph_ms.min(start.elapsed().as_secs_f64() * 1000.0);
-        let record = waves::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), 1);
+        let now = ebb_model::Instant::from_millis(1);
+        let record = waves::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), now);
         let start = Instant::now();
         let critical_path = CriticalPath::from_graph(&graph);
-        let record = waves::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, segment: 1, paused: false });
+        let record = waves::advance(record, &graph, &critical_path, &[], PlanContext { now, segment: 1, paused: false });
         let tasks = waves::tasks(&record, &graph, &critical_path);
         record_bytes = serde_json::to_vec(&record).map_or(0, |body| body.len());
         plan_ms = plan_ms.min(start.elapsed().as_secs_f64() * 1000.0);

@@ -1,12 +1,13 @@
 //! Counts how many bytes a call of the worker reads if the state is large, with a bucket in memory.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_api::payload::{DeleteRequest, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_engine::{TaskOutcome, TaskResult};
 use ebb_model::provider::standing::Standing;
-use ebb_model::{Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError};
+use ebb_model::{Bucket, Context, Current, DeleteError, Instant, Preflight, Progress, Provider, Resource, Run, RunError};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_worker::ProviderFactory;
@@ -17,7 +18,7 @@ use super::planner;
 
 /// For a state with this number of topics: its bytes, the most bytes that a worker reads for one resource, and how long S3 takes
 /// for them.
-pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Failure> {
+pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Duration), Failure> {
     let rows = planner::wide(resources, &mut fastrand::Rng::with_seed(7));
     let state = json!({"version": 11, "stackName": "OrdersApi", "region": "us-west-2", "resources": rows}).to_string();
     let size = state.len() as u64;
@@ -37,7 +38,7 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
         providers: Arc::new(InstantProvider),
         guardrails: setup.guardrails.clone(),
     };
-    let (mut most, mut longest) = (0, 0);
+    let (mut most, mut longest) = (0, Duration::ZERO);
     for task in answer.tasks {
         setup.bucket.rules.bytes_taken();
         let began = setup.services.clock.now();
@@ -76,7 +77,7 @@ impl Provider for InstantProvider {
     }
 
     async fn current(&self, _: &Resource, _: &Context<'_>) -> Result<Current, DeleteError> {
-        Ok(Current::created(Some(0)))
+        Ok(Current::created(Some(Instant::EPOCH)))
     }
 
     async fn preflight(&self, _: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -9,7 +9,7 @@ use ebb_api::payload::{OpenAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
 use ebb_engine::{Guardrails, TaskOutcome, TaskResult};
 use ebb_model::aws::Services;
-use ebb_model::{Execution, Millis, RunResult};
+use ebb_model::{Execution, Instant, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_service::deps::PlannerDeps;
@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use super::lock::{RequestCounter, failure};
 
-const T: Millis = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 const STACKS: usize = 1_000;
 const SWEPT: usize = 10;
 /// Resources of each stack, in chains of four.
@@ -110,7 +110,7 @@ impl App {
         App::starting_at(T, vars, rules)
     }
 
-    pub(super) fn starting_at(now: Millis, vars: &[(&str, &str)], rules: RequestCounter) -> Result<App, Failure> {
+    pub(super) fn starting_at(now: Instant, vars: &[(&str, &str)], rules: RequestCounter) -> Result<App, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(now));
         let memory = MemoryBucket::versioned("cdkd-state-123456789012", clock.clone());
         let bucket = Arc::new(FaultyBucket { memory, rules });

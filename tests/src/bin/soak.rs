@@ -26,7 +26,7 @@ fn main() -> ExitCode {
             println!("{line}");
         }
         for violation in outcome.violations() {
-            println!("{:>10.3}  {}: {}", violation.at as f64 / 1000.0, violation.invariant.name(), violation.what);
+            println!("{:>10.3}  {}: {}", violation.at.as_secs_f64(), violation.invariant.name(), violation.what);
         }
         println!("seed {one}, {} violations", outcome.violations().len());
         return if outcome.violations().is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE };

@@ -1,7 +1,9 @@
 //! The modelled bucket: one lock object, conditional requests and their faults.
 
+use std::time::Duration;
+
 use ebb_engine::lock::{LockBody, LockRequest, Reply};
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::{Ebb, LATE, Scene, State};
 
@@ -23,12 +25,12 @@ pub struct DelayedRequest {
     who: String,
     request: LockRequest,
     /// After this time it can no longer take effect.
-    until: Millis,
+    until: Instant,
 }
 
 /// Equal bodies have equal ETags.
 fn etag(body: &LockBody) -> String {
-    format!("\"{}/{}/{}/{}\"", body.owner, body.timestamp, body.expires_at, body.operation)
+    format!("\"{}/{}/{}/{}\"", body.owner, body.timestamp.as_millis(), body.expires_at.as_millis(), body.operation)
 }
 
 impl Scene {
@@ -132,19 +134,19 @@ impl Scene {
     }
 
     /// The next time at which a lease, a fence, a call or a timeout ends.
-    pub(super) fn next_instant(&self, state: &State) -> Option<Millis> {
-        let mut instants: Vec<Millis> = Vec::new();
+    pub(super) fn next_instant(&self, state: &State) -> Option<Instant> {
+        let mut instants: Vec<Instant> = Vec::new();
         if let Some(lock) = &state.lock {
             let end = lock.expires_at;
             instants.push(end);
             // The last time at which the fence is open.
             if state.ebbs.iter().any(Ebb::may_read) {
-                instants.push(end - 61_000);
+                instants.push(end - Duration::from_secs(61));
             }
-            instants.extend(self.ebbs.iter().map(|skew| end.saturating_add_signed(-skew)));
+            instants.extend(self.ebbs.iter().map(|skew| super::skewed(end, -skew)));
         }
         for (index, ebb) in state.ebbs.iter().enumerate() {
-            instants.extend(ebb.open_until.map(|until| until.saturating_add_signed(-self.ebbs[index])));
+            instants.extend(ebb.open_until.map(|until| super::skewed(until, -self.ebbs[index])));
             instants.extend(ebb.instants());
         }
         instants.extend(state.cdkd.iter().filter_map(|cdkd| cdkd.lease));
@@ -160,7 +162,7 @@ impl Scene {
         state.advances -= 1;
         state.delayed.retain(|delayed| delayed.until > at);
         for (index, ebb) in state.ebbs.iter_mut().enumerate() {
-            ebb.advance_to(at, at.saturating_add_signed(self.ebbs[index]));
+            ebb.advance_to(at, super::skewed(at, self.ebbs[index]));
         }
     }
 }

@@ -4,7 +4,7 @@ use ebb_engine::lock::{
     Acquire, Acquired, Close, Closed, FENCE_AGE, FenceView, Identity, LockBody, Machine, RENEW_EVERY, ReadAt, Reading, Release,
     Released, Renew, Renewed, TTL, fence,
 };
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::{Action, Delivery, FUNCTION, OPERATOR_WAITS, START, Scene, State, apply_reply, note_acquired};
 
@@ -13,23 +13,23 @@ use super::{Action, Delivery, FUNCTION, OPERATOR_WAITS, START, Scene, State, app
 pub struct Ebb {
     pub phase: Phase,
     /// The running acquire function, and when it times out.
-    pub acquire: Option<(Acquire, Millis)>,
+    pub acquire: Option<(Acquire, Instant)>,
     acquires_left: u8,
     /// Whether the segment runs. It can continue after the teardown was stopped.
     pub driving: bool,
     /// Until when (local clock) a call may start, according to the worker's last reading of the lock.
-    pub open_until: Option<Millis>,
+    pub open_until: Option<Instant>,
     /// When the running call ends at the latest.
-    pub call: Option<Millis>,
+    pub call: Option<Instant>,
     calls_left: u8,
     reads_left: u8,
     pub keeper: Keeper,
     /// When the keeper's running function times out.
-    keeper_until: Option<Millis>,
+    keeper_until: Option<Instant>,
     renewals_left: u8,
-    renewed_at: Millis,
+    renewed_at: Instant,
     /// When the run's open lock was closed, released or removed.
-    pub lost_at: Option<Millis>,
+    pub lost_at: Option<Instant>,
 }
 
 /// The teardown's execution.
@@ -37,7 +37,7 @@ pub struct Ebb {
 pub enum Phase {
     Running,
     /// The finalizer releases the lock, or times out at the given time.
-    Finishing(Release, Millis),
+    Finishing(Release, Instant),
     Over,
 }
 
@@ -47,7 +47,7 @@ pub enum Keeper {
     Waiting,
     Renewing(Renew),
     Closing(Close),
-    Draining(Millis),
+    Draining(Instant),
     Releasing(Release),
     /// `left`: the bucket refused the release, so the lock stays until it expires.
     Ended {
@@ -61,7 +61,7 @@ pub struct Cdkd {
     begun: bool,
     machine: Option<CdkdMachine>,
     /// The end of the lease, as far as the process knows. It works until then.
-    pub lease: Option<Millis>,
+    pub lease: Option<Instant>,
     renewals_left: u8,
 }
 
@@ -76,12 +76,12 @@ enum CdkdMachine {
 pub enum Operator {
     Watching,
     /// The operator removed the lock at this time.
-    Forced(Millis),
+    Forced(Instant),
 }
 
 impl Operator {
-    pub(super) fn instant(&self) -> Option<Millis> {
-        if let Operator::Forced(at) = self { Some(at + OPERATOR_WAITS) } else { None }
+    pub(super) fn instant(&self) -> Option<Instant> {
+        if let Operator::Forced(at) = self { Some(*at + OPERATOR_WAITS) } else { None }
     }
 }
 
@@ -106,7 +106,7 @@ impl Ebb {
     }
 
     /// The times at which something of this run ends or is due.
-    pub(super) fn instants(&self) -> impl Iterator<Item = Millis> {
+    pub(super) fn instants(&self) -> impl Iterator<Item = Instant> {
         let due =
             (self.phase == Phase::Running && self.renewals_left > 0 && self.driving).then_some(self.renewed_at + RENEW_EVERY);
         let drained = if let Keeper::Draining(until) = self.keeper { Some(until) } else { None };
@@ -138,7 +138,7 @@ impl Ebb {
     }
 
     /// Ends what ends at `at`.
-    pub(super) fn advance_to(&mut self, at: Millis, local: Millis) {
+    pub(super) fn advance_to(&mut self, at: Instant, local: Instant) {
         self.call = self.call.filter(|until| *until > at);
         self.acquire = self.acquire.take().filter(|(_, until)| *until > at);
         self.open_until = self.open_until.filter(|until| *until > local);
@@ -168,8 +168,8 @@ impl Scene {
         Identity { owner: format!("cdkd-{index}"), timestamp: START }
     }
 
-    fn local(&self, state: &State, index: usize) -> Millis {
-        state.now.saturating_add_signed(self.ebbs[index])
+    fn local(&self, state: &State, index: usize) -> Instant {
+        super::skewed(state.now, self.ebbs[index])
     }
 
     /// How many clients may start a mutating call now, without the run `except`. Ebb checks its fence, cdkd the lease that it

@@ -7,26 +7,28 @@ mod clients;
 mod run;
 pub mod scenes;
 
+use std::time::Duration;
+
 pub use bucket::{DelayedRequest, Delivery};
 pub use clients::{Cdkd, Ebb, Keeper, Operator, Phase};
 use ebb_engine::lock::{Acquired, AcquiredBy, LockBody, Machine, Transition};
-use ebb_model::Millis;
+use ebb_model::Instant;
 pub use run::{Report, check};
 use stateright::{Model, Property};
 
 /// The time at the start. It is not 0, because clocks can be slow.
-pub(crate) const START: Millis = 10_000_000;
+pub(crate) const START: Instant = Instant::from_secs(10_000);
 /// The longest time of one SDK operation with its retries.
-const OPERATION: Millis = 20_000;
+const OPERATION: Duration = Duration::from_secs(20);
 /// The longest time after which a request takes effect whose sender gave up.
-const LATE: Millis = 10_000;
+const LATE: Duration = Duration::from_secs(10);
 /// The timeout of every function.
-const FUNCTION: Millis = 60_000;
+const FUNCTION: Duration = Duration::from_mins(1);
 /// How long the keeper waits between close and finish.
-const DRAIN: Millis = 75_000;
+const DRAIN: Duration = Duration::from_secs(75);
 /// How long an operator waits after force-unlock before the next deployment: until no call can start (10 s) and all running calls
 /// have ended (20 s).
-const OPERATOR_WAITS: Millis = 30_000;
+const OPERATOR_WAITS: Duration = Duration::from_secs(30);
 
 /// One configuration to check: the clients, and the limits of what they do.
 #[derive(Clone, Debug)]
@@ -52,9 +54,9 @@ pub struct Scene {
     /// How often the time may move forward.
     pub advances: u8,
     /// The duration of the drain. It is too short in one scene, which must fail.
-    pub drain: Millis,
+    pub drain: Duration,
     /// The longest duration of a mutating call. It is too long in one scene, which must fail.
-    pub call: Millis,
+    pub call: Duration,
 }
 
 impl Scene {
@@ -82,7 +84,7 @@ impl Scene {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     /// S3's clock.
-    pub now: Millis,
+    pub now: Instant,
     pub lock: Option<LockBody>,
     /// The Ebb runs with their keepers.
     pub ebbs: Vec<Ebb>,
@@ -160,7 +162,7 @@ pub(crate) fn note_acquired(state: &mut State, verdict: &Acquired) {
 }
 
 /// Passes a reply to a state machine of the lock. Returns its next state, or its verdict as an error.
-pub(crate) fn apply_reply<M: Machine>(machine: M, reply: ebb_engine::lock::Reply, now: Millis) -> Result<M, M::Verdict> {
+pub(crate) fn apply_reply<M: Machine>(machine: M, reply: ebb_engine::lock::Reply, now: Instant) -> Result<M, M::Verdict> {
     match machine.on_reply(reply, now) {
         Transition::Next(next) => Ok(next),
         Transition::Done(verdict) => Err(verdict),
@@ -245,4 +247,9 @@ impl Model for Scene {
         }
         properties
     }
+}
+
+/// Returns what a clock shows at `at` if it is `skew` milliseconds ahead.
+pub(crate) fn skewed(at: Instant, skew: i64) -> Instant {
+    Instant::from_millis(at.as_millis().saturating_add_signed(skew))
 }

@@ -43,7 +43,7 @@ pub fn check(scene: Scene, threads: usize) -> Report {
             (Expectation::Always, Some(path)) => {
                 let mut steps = String::new();
                 for (step, (state, action)) in path.into_vec().into_iter().enumerate() {
-                    let seconds = (state.now - super::START) / 1000;
+                    let seconds = (state.now - super::START).as_secs();
                     match action {
                         Some(action) => _ = writeln!(steps, "  {:>2}. at {seconds:>4} s  {action:?}", step + 1),
                         None => {

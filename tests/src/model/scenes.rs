@@ -1,5 +1,7 @@
 //! The configurations to check. They are as large as possible for two minutes; the tests use smaller ones.
 
+use std::time::Duration;
+
 use super::Scene;
 
 /// A clock that is five minutes fast.
@@ -44,8 +46,8 @@ pub fn known_limit() -> Scene {
 pub fn flawed() -> Vec<Scene> {
     let flawed = Scene { ebbs: vec![0, 0], acquires: 1, faults: 0, renewals: 0, reads: 1, advances: 6, ..Scene::new("") };
     vec![
-        Scene { name: "flawed: a drain of 5 s", drain: 5_000, ..flawed.clone() },
-        Scene { name: "flawed: calls of 90 s", call: 90_000, ..flawed },
+        Scene { name: "flawed: a drain of 5 s", drain: Duration::from_secs(5), ..flawed.clone() },
+        Scene { name: "flawed: calls of 90 s", call: Duration::from_secs(90), ..flawed },
     ]
 }
 

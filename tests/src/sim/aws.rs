@@ -6,7 +6,7 @@ use std::iter::successors;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use tokio::sync::oneshot;
 
 use super::kinds;
@@ -31,9 +31,9 @@ pub enum Behaviour {
     /// Every delete fails with a temporary error.
     NeverReady,
     /// A person deletes it at this time.
-    Vanishes(Millis),
+    Vanishes(Instant),
     /// Something outside the stack uses it until this time.
-    InUseUntil(Millis),
+    InUseUntil(Instant),
     /// Someone deleted it after the deployment, and created another resource with the same name.
     CreatedAgain,
     /// Someone changed this setting of something that belongs to another stack.
@@ -69,8 +69,8 @@ enum ResourceState {
     Exists,
     /// Describe still returns the resource until `hidden_at`.
     Deleting {
-        deleted_at: Millis,
-        hidden_at: Millis,
+        deleted_at: Instant,
+        hidden_at: Instant,
     },
 }
 
@@ -89,12 +89,12 @@ pub struct SimResource {
 
 impl SimResource {
     /// Makes it a deleted resource, at once.
-    pub fn mark_deleted(&mut self, now: Millis) {
+    pub fn mark_deleted(&mut self, now: Instant) {
         self.state = ResourceState::Deleting { deleted_at: now, hidden_at: now };
     }
 
     /// Whether it still exists.
-    pub fn exists(&self, now: Millis) -> bool {
+    pub fn exists(&self, now: Instant) -> bool {
         match (self.state, self.behaviour) {
             (ResourceState::Exists, Behaviour::Vanishes(at)) => now < at,
             (ResourceState::Exists, _) => true,
@@ -218,7 +218,7 @@ impl Aws {
     }
 
     /// Deletes every retained resource that could keep another one, as a person would.
-    pub fn delete_holders(&self, now: Millis) {
+    pub fn delete_holders(&self, now: Instant) {
         let mut resources = self.resources();
         let can_keep = |name: &str| {
             kinds::is_in_a_network(name) || kinds::is_in_a_container(name) || name == "AWS::CloudFront::Distribution"
@@ -229,12 +229,12 @@ impl Aws {
     }
 
     /// Whether a resource exists.
-    pub fn exists(&self, id: &str, now: Millis) -> bool {
+    pub fn exists(&self, id: &str, now: Instant) -> bool {
         self.resources().get(id).is_some_and(|resource| resource.exists(now))
     }
 
     /// What Describe returns. It may return a deleted resource for a while.
-    pub fn show(&self, id: &str, now: Millis) -> (Shown, Behaviour) {
+    pub fn show(&self, id: &str, now: Instant) -> (Shown, Behaviour) {
         let resources = self.resources();
         let Some(resource) = resources.get(id) else { return (Shown::Missing, Behaviour::Normal) };
         let shown = match resource.state {
@@ -246,7 +246,7 @@ impl Aws {
     }
 
     /// The existing resources that depend on this one. Because of them, AWS refuses to delete it.
-    fn dependents(&self, id: &str, now: Millis) -> Vec<String> {
+    fn dependents(&self, id: &str, now: Instant) -> Vec<String> {
         let resources = self.resources();
         let Some(resource) = resources.get(id) else { return Vec::new() };
         let needs_it = |other: &SimResource| other.exists(now) && (!other.row.stays() || other.row.holds(&resource.row));
@@ -335,8 +335,9 @@ impl Aws {
         if let ResourceState::Exists = resource.state {
             let times = resource.row.times;
             let most = u64::from(times.timeout) * 750;
-            let takes = ((sim.rng.aws.log_normal(times.p50.into(), times.p90.into()) * 1000.0) as u64).min(most);
-            let seen = if sim.rng.aws.chance(sim.fault_rate(30)) { sim.rng.aws.between(500, 40_000) } else { 0 };
+            let takes =
+                Duration::from_millis(((sim.rng.aws.log_normal(times.p50.into(), times.p90.into()) * 1000.0) as u64).min(most));
+            let seen = if sim.rng.aws.chance(sim.fault_rate(30)) { sim.rng.aws.millis(500, 40_000) } else { Duration::ZERO };
             resource.state = ResourceState::Deleting { deleted_at: now + takes, hidden_at: now + takes + seen };
             let ends_with_it = |row: &Row| [&row.target, &row.parent].iter().any(|with| with.as_deref() == Some(id));
             for other in resources.values_mut().filter(|other| ends_with_it(&other.row) && other.exists(now)) {
@@ -355,7 +356,7 @@ impl Aws {
 }
 
 /// Draws the behaviour of a resource of the first deployment.
-fn behaviour(sim: &Sim, row: &Row, now: Millis) -> Behaviour {
+fn behaviour(sim: &Sim, row: &Row, now: Instant) -> Behaviour {
     let (rng, scenario): (_, &Scenario) = (&sim.rng.aws, &sim.scenario);
     if row.is_guarded {
         return if row.resource_type == "AWS::S3::Bucket" { Behaviour::HoldsData } else { Behaviour::Protected };
@@ -378,13 +379,17 @@ fn behaviour(sim: &Sim, row: &Row, now: Millis) -> Behaviour {
         | "AWS::RDS::DBCluster"
         | "AWS::Cognito::UserPool" => &[Behaviour::Protected],
         "AWS::Route53::RecordSet" if row.needs.is_empty() => &[Behaviour::Changed],
-        "AWS::SQS::Queue" | "AWS::Events::EventBus" => &[Behaviour::CreatedAgain, Behaviour::Vanishes(0), Behaviour::Refuses],
+        "AWS::SQS::Queue" | "AWS::Events::EventBus" => {
+            &[Behaviour::CreatedAgain, Behaviour::Vanishes(Instant::EPOCH), Behaviour::Refuses]
+        }
         "AWS::S3::Bucket" | "AWS::ECR::Repository" => &[Behaviour::HoldsData],
-        "AWS::EC2::VPC" | "AWS::EC2::Subnet" | "AWS::EC2::SecurityGroup" | "AWS::IAM::Role" => &[Behaviour::InUseUntil(0)],
+        "AWS::EC2::VPC" | "AWS::EC2::Subnet" | "AWS::EC2::SecurityGroup" | "AWS::IAM::Role" => {
+            &[Behaviour::InUseUntil(Instant::EPOCH)]
+        }
         _ => &[
-            Behaviour::Vanishes(0),
-            Behaviour::Vanishes(0),
-            Behaviour::InUseUntil(0),
+            Behaviour::Vanishes(Instant::EPOCH),
+            Behaviour::Vanishes(Instant::EPOCH),
+            Behaviour::InUseUntil(Instant::EPOCH),
             Behaviour::Refuses,
             Behaviour::Denied,
             Behaviour::NeverReady,
@@ -395,8 +400,8 @@ fn behaviour(sim: &Sim, row: &Row, now: Millis) -> Behaviour {
     let behaviour = match *rng.pick(behaviours) {
         // It would have to take that one along.
         Behaviour::Vanishes(_) if has_retained_child() => Behaviour::Refuses,
-        Behaviour::Vanishes(_) => Behaviour::Vanishes(now + rng.between(0, 600) * 1000),
-        Behaviour::InUseUntil(_) => Behaviour::InUseUntil(now + rng.between(10, 900) * 1000),
+        Behaviour::Vanishes(_) => Behaviour::Vanishes(now + Duration::from_secs(rng.between(0, 600))),
+        Behaviour::InUseUntil(_) => Behaviour::InUseUntil(now + Duration::from_secs(rng.between(10, 900))),
         // With such a long timeout, the run would only poll for half a day.
         Behaviour::NeverReady if row.times.timeout > 3600 => Behaviour::Refuses,
         behaviour => behaviour,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use ebb_model::time::millis;
 use ebb_model::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
 
 use super::scenario::Denial;
@@ -61,7 +62,7 @@ impl SimBucket {
         if !self.faulty {
             return Delivery::Answered;
         }
-        if let Some(denial) = sim.scenario.denials.iter().find(|denial| denial.holds(sim.elapsed(), operation, key)) {
+        if let Some(denial) = sim.scenario.denials.iter().find(|denial| denial.holds(millis(sim.elapsed()), operation, key)) {
             if denial.until.is_some() {
                 sim.fault("access denied for a while");
             } else {
@@ -207,7 +208,7 @@ impl Bucket for SimBucket {
                     object.last_modified = account.written_at(key);
                     if key.starts_with("ebb/retained/") {
                         let versions = self.sim.bucket.versions_under(key).await?;
-                        object.last_modified = versions.first().map(|newest| newest.written_at / 1000 * 1000);
+                        object.last_modified = versions.first().map(|newest| newest.written_at.start_of(Duration::from_secs(1)));
                     }
                 }
                 let served = self.sim.now();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ebb_model::provider::standing::Standing;
 use ebb_model::{
-    CallbackContext, Context, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Reason, Resource,
+    CallbackContext, Context, Current, DeleteError, ErrorKind, Instant, Preflight, Progress, Provider, Reason, Resource,
 };
 
 use super::aws::Call;
@@ -15,18 +15,18 @@ use super::invariants::Invariant;
 use super::world::Sim;
 
 /// Without faults, a run sees a state of another stack at most so long after it was written.
-const NOTICED: Millis = 30_000;
+const NOTICED: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Debug, Default)]
 pub struct Thing {
-    pub created_at: Millis,
+    pub created_at: Instant,
     /// The keys of its data, of all its lives.
     pub keys: BTreeSet<String>,
     /// When another stack imported it.
-    pub imported_at: Option<Millis>,
+    pub imported_at: Option<Instant>,
     pub is_in_cloudformation: bool,
     /// When the last teardown began that has left it.
-    pub left_after: Millis,
+    pub left_after: Instant,
 }
 
 /// What exists, by physical ID.
@@ -95,8 +95,10 @@ impl Provider for EstateProvider {
         let thing = self.read(resource).await?;
         let snapshot = ctx.callback_context.final_snapshot.clone();
         if resource.snapshot && snapshot.is_none() {
-            let context =
-                CallbackContext { final_snapshot: Some(format!("{name}-final-{}", sim.now())), ..CallbackContext::default() };
+            let context = CallbackContext {
+                final_snapshot: Some(format!("{name}-final-{}", sim.now().as_millis())),
+                ..CallbackContext::default()
+            };
             return Ok(Progress::in_progress_with(Duration::ZERO, "the delete will take a snapshot", context));
         }
         self.fails(sim.scenario.rates.aws_busy, "AWS: internal error")?;

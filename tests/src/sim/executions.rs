@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
@@ -72,8 +72,8 @@ pub struct Execution {
     pub kind: Kind,
     pub name: String,
     pub input: Value,
-    pub started_at: Millis,
-    pub ended_at: Option<Millis>,
+    pub started_at: Instant,
+    pub ended_at: Option<Instant>,
     pub status: ExecutionStatus,
     pub redrives: u32,
     pub events: u64,

@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use ebb_engine::keeps::Kept;
 use ebb_engine::{RunRecord, migrate};
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde_json::{Value, json};
 
 use super::executions::{ExecutionStatus, Kind};
@@ -35,7 +35,7 @@ pub fn scenario(seed: u64, stacks: usize, with_faults: bool) -> Scenario {
         }
     }
     let outsiders = shape.promises.ties.iter().filter(|tie| !shape.is_ours(&tie.by) && rng.chance(600));
-    let keep = json!(Kept::new(99_999_999_999_999, "Ana", "demo", 5)).to_string();
+    let keep = json!(Kept::new(Instant::from_millis(99_999_999_999_999), "Ana", "demo", Instant::from_millis(5))).to_string();
     let keeps: Vec<_> = outsiders.map(|tie| (explained::kept_key(&shape, &tie.by), keep.clone())).collect();
     shape.other_objects.extend(keeps);
     let drawn = Scenario::draw(seed);
@@ -128,18 +128,18 @@ fn state_key(sim: &Sim, stack: &str) -> String {
 }
 
 /// When the teardown of a stack started.
-fn teardown_of(sim: &Sim, stack: &str) -> Option<Millis> {
+fn teardown_of(sim: &Sim, stack: &str) -> Option<Instant> {
     let all = sim.executions.all();
     all.iter().find(|e| e.kind == Kind::Teardown && e.input["stack"] == stack && e.input["dryRun"] != true).map(|e| e.started_at)
 }
 
-fn has_dry_run_before(sim: &Sim, stack: &str, at: Millis) -> bool {
+fn has_dry_run_before(sim: &Sim, stack: &str, at: Instant) -> bool {
     let all = sim.executions.all();
     all.iter().any(|e| e.kind == Kind::Teardown && e.input["stack"] == stack && e.input["dryRun"] == true && e.started_at <= at)
 }
 
 /// Deploys some selected stacks again, before their teardown starts. Returns the time and the new state of each.
-async fn redeploy_some(sim: &Arc<Sim>, before: &BTreeMap<String, Bytes>) -> BTreeMap<String, (Millis, Bytes)> {
+async fn redeploy_some(sim: &Arc<Sim>, before: &BTreeMap<String, Bytes>) -> BTreeMap<String, (Instant, Bytes)> {
     let mut again = BTreeMap::new();
     for _ in 0..sim.scenario.shape.fleet.len() / 3 {
         sim.sleep(sim.rng.neighbours.millis(1_500, 15_000)).await;
@@ -154,7 +154,7 @@ async fn redeploy_some(sim: &Arc<Sim>, before: &BTreeMap<String, Bytes>) -> BTre
         if teardown_of(sim, stack).is_some() {
             continue;
         }
-        state["lastModified"] = sim.now().into();
+        state["lastModified"] = sim.now().as_millis().into();
         let body = Bytes::from(state.to_string());
         sim.bucket.raw_put(&key, body.clone());
         sim.event(|| format!("{stack} is deployed again"));
@@ -168,20 +168,20 @@ async fn redeploy_some(sim: &Arc<Sim>, before: &BTreeMap<String, Bytes>) -> BTre
 const LONGEST_CHECK: Duration = Duration::from_secs(300);
 
 /// Checks that no stack that was deployed again is torn down, unless its teardown was about to start.
-fn check_redeployed(sim: &Sim, report: &Value, again: &BTreeMap<String, (Millis, Bytes)>) {
+fn check_redeployed(sim: &Sim, report: &Value, again: &BTreeMap<String, (Instant, Bytes)>) {
     let rows = report["stacks"].as_array().into_iter().flatten();
     for row in rows {
         let Some((at, _)) = row["stack"].as_str().and_then(|stack| again.get(stack)) else { continue };
         let (stack, result) = (row["stack"].as_str().unwrap_or_default(), row["result"].as_str().unwrap_or_default());
         let begun = teardown_of(sim, stack);
         let is_expected = match begun {
-            Some(begun) => begun.saturating_sub(*at) <= LONGEST_CHECK.as_millis() as u64,
+            Some(begun) => begun - *at <= LONGEST_CHECK,
             // A dry run takes no lock, so a deployment can change the state under it.
             None if result == "StateConflict" => has_dry_run_before(sim, stack, *at),
             None => matches!(result, "Refused" | "Blocked" | "NotStarted" | "Error" | "ResultUnknown"),
         };
         sim.check(Invariant::Truth, is_expected, || {
-            format!("{stack} was deployed again at {at}, begun at {begun:?} and is reported as {result}: {row}")
+            format!("{stack} was deployed again at {at:?}, begun at {begun:?} and is reported as {result}: {row}")
         });
         if begun.is_none() && result == "Refused" {
             sim.count("stacks refused as deployed again");
@@ -212,7 +212,7 @@ fn check_order(sim: &Sim) {
             sim.check(Invariant::Order, deleted.is_some_and(|ended| ended.at <= producer.started_at), || {
                 format!(
                     "the run of {source} started at {}, but its consumer {consumer} ended with {deleted:?}",
-                    producer.started_at
+                    producer.started_at.as_millis()
                 )
             });
         }

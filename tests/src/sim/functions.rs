@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use ebb_engine::Guardrails;
 use ebb_model::aws::Services;
 use ebb_model::{
-    Accounts, Bucket, Caller, Clock, Execution, Executions, Millis, Provider, Run, RunError, RunResult, StateBucket, Target,
+    Accounts, Bucket, Caller, Clock, Execution, Executions, Instant, Provider, Run, RunError, RunResult, StateBucket, Target,
 };
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
@@ -50,8 +50,8 @@ impl SkewedClock {
 
 #[async_trait]
 impl Clock for SkewedClock {
-    fn now(&self) -> Millis {
-        self.time.now().saturating_add_signed(self.by)
+    fn now(&self) -> Instant {
+        Instant::from_millis(self.time.now().as_millis().saturating_add_signed(self.by))
     }
 
     async fn sleep(&self, duration: Duration) {
@@ -88,7 +88,7 @@ impl Executions for SimServices {
         let Some(found) = all.iter().find(|e| e.arn == execution_arn) else { return Ok(None) };
         let running = found.status == ExecutionStatus::Running;
         // Step Functions may still report an execution as running shortly after its end.
-        let stale = late && found.ended_at.is_some_and(|at| now - at < 30_000);
+        let stale = late && found.ended_at.is_some_and(|at| now - at < Duration::from_secs(30));
         let answer = Execution {
             input: found.input.to_string(),
             started_at: found.started_at,
@@ -364,7 +364,7 @@ fn run_of(sim: &Sim, payload: &Value) -> Option<RunName> {
         return Some(RunName { owner: parse_arn(arn).ok()?.owner(), timestamp });
     }
     let run = payload.get("run")?;
-    Some(RunName { owner: run.get("owner")?.as_str()?.to_owned(), timestamp: run.get("timestamp")?.as_u64()? })
+    Some(RunName { owner: run.get("owner")?.as_str()?.to_owned(), timestamp: Instant::from_json(run.get("timestamp")?)? })
 }
 
 /// Runs a function once.

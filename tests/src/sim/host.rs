@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde_json::{Value, json};
 
 use super::executions::Kind;
@@ -49,11 +49,11 @@ impl Host for SimHost {
         self.sim.event(|| format!("{}: {state} failed, next is {next}: {fault:?}", self.name));
     }
 
-    fn jitter(&self, most: Millis) -> Duration {
-        self.sim.rng.machines.millis(0, most)
+    fn jitter(&self, most: Duration) -> Duration {
+        self.sim.rng.machines.millis(0, ebb_model::time::millis(most))
     }
 
-    fn now(&self) -> Millis {
+    fn now(&self) -> Instant {
         self.sim.now()
     }
 

@@ -135,7 +135,7 @@ impl Lives {
         if self.rng.chance(200) {
             self.give_a_table_away(|thing| thing.is_in_cloudformation = true);
         }
-        let (data, before) = (self.rng.chance(850), self.sim.now() - self.rng.between(0, 600_000));
+        let (data, before) = (self.rng.chance(850), self.sim.now() - self.rng.millis(0, 600_000));
         let only = if self.rng.chance(300) { json!(text::iso(before)) } else { json!(true) };
         self.adoptable = self.is_adoptable();
         let request = json!({"onlyLeftovers": only, "deleteData": data, "deleteRetained": data && self.rng.chance(850)});

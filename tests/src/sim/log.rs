@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde_json::Value;
 
 use super::invariants::Invariant;
@@ -24,7 +25,7 @@ pub enum Trace {
 pub struct Violation {
     pub invariant: Invariant,
     /// Milliseconds since the start.
-    pub at: Millis,
+    pub at: Duration,
     pub what: String,
 }
 
@@ -42,7 +43,7 @@ pub struct Notes {
     /// Faults that were injected, by kind.
     pub faults: Tally,
     /// The time of the last fault.
-    pub last_fault: Millis,
+    pub last_fault: Instant,
     /// Checks of invariants, by name.
     pub checks: Tally,
     /// Counts of executions, function calls and calls of AWS.
@@ -81,7 +82,7 @@ impl Notes {
             digest: 0,
             lines: Vec::new(),
             faults: Tally::new(),
-            last_fault: 0,
+            last_fault: Instant::EPOCH,
             checks: Tally::new(),
             done: Tally::new(),
             run_results: BTreeMap::new(),
@@ -90,7 +91,7 @@ impl Notes {
     }
 
     /// Logs an event. `text` is called only if events are logged.
-    pub fn event(&mut self, at: Millis, text: impl FnOnce() -> String) {
+    pub fn event(&mut self, at: Duration, text: impl FnOnce() -> String) {
         if self.trace == Trace::Off {
             return;
         }
@@ -99,12 +100,12 @@ impl Notes {
         (self.digest, at, &text).hash(&mut hasher);
         self.digest = hasher.finish();
         if self.trace == Trace::Lines {
-            self.lines.push(format!("{:>10.3}  {text}", at as f64 / 1000.0));
+            self.lines.push(format!("{:>10.3}  {text}", at.as_secs_f64()));
         }
     }
 
     /// Counts a check, and adds a violation if `holds` is false.
-    pub fn check(&mut self, invariant: Invariant, at: Millis, holds: bool, what: impl FnOnce() -> String) {
+    pub fn check(&mut self, invariant: Invariant, at: Duration, holds: bool, what: impl FnOnce() -> String) {
         *self.checks.entry(invariant.name()).or_default() += 1;
         if holds {
             return;

@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 use futures::future::join_all;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
@@ -64,8 +64,8 @@ pub trait Host: Send + Sync {
     /// Sees each error that a state catches.
     fn caught(&self, _state: &str, _next: &str, _fault: &Fault) {}
     /// The pause before a retry.
-    fn jitter(&self, most: Millis) -> Duration;
-    fn now(&self) -> Millis;
+    fn jitter(&self, most: Duration) -> Duration;
+    fn now(&self) -> Instant;
     async fn sleep(&self, duration: Duration);
     /// Does the work of a task.
     async fn invoke(&self, resource: &str, parameters: Value) -> Result<Value, Fault>;
@@ -198,7 +198,10 @@ impl<H: Host> Runner<H> {
             (None, None, Some(path)) => {
                 let until = get(path, input, context)?.as_str().ok_or_else(|| format!("{path} is no time"))?;
                 // Ebb writes times in one form, which sorts as text.
-                (0..).step_by(60).find(|seconds| *text::iso(self.host.now() + seconds * 1000) >= *until).unwrap_or_default()
+                (0..)
+                    .step_by(60)
+                    .find(|seconds| *text::iso(self.host.now() + Duration::from_secs(*seconds)) >= *until)
+                    .unwrap_or_default()
             }
             _ => return Err(format!("{at} needs one of Seconds, SecondsPath and TimestampPath")),
         };
@@ -250,7 +253,7 @@ impl<H: Host> Runner<H> {
         }
         let backoff = retrier.interval_seconds as f64 * retrier.backoff_rate.powi(used as i32);
         let most = backoff.min(retrier.max_delay_seconds as f64);
-        Some(self.host.jitter((most * 1000.0) as u64))
+        Some(self.host.jitter(Duration::from_secs_f64(most)))
     }
 
     fn caught(&self, at: &str, catchers: &[Catcher], fault: Fault, input: Value) -> Result<(Value, String), Fault> {

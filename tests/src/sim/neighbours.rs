@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_model::{Bucket, Clock, Options, Put, Run, StackKey, When};
+use ebb_model::time::millis;
+use ebb_model::{Bucket, Clock, Instant, Options, Put, Run, StackKey, When};
 use ebb_store::lock::{acquire_all, release_all, renew_all};
 use serde_json::{Value, json};
 
@@ -173,8 +174,9 @@ async fn old_deploy(sim: &Arc<Sim>, minutes: u64) {
     let name = RunName { owner: run.owner.clone(), timestamp: run.timestamp };
     let bucket = SimBucket::reliable(sim.clone());
     let key = run.key().lock();
-    let body = |now: u64| {
-        json!({"owner": run.owner, "timestamp": run.timestamp, "expiresAt": now + 1_800_000, "operation": "deploy"}).to_string()
+    let body = |now: Instant| {
+        json!({"owner": run.owner, "timestamp": run.timestamp, "expiresAt": now + Duration::from_mins(30), "operation": "deploy"})
+            .to_string()
     };
     ACTOR
         .scope(Actor { name: "old cdkd", invocation: 0, run: Some(name) }, async {
@@ -183,7 +185,7 @@ async fn old_deploy(sim: &Arc<Sim>, minutes: u64) {
                 let held = bucket.get(&key).await.ok().flatten();
                 let lease = held
                     .and_then(|object| serde_json::from_slice::<Value>(&object.body).ok())
-                    .and_then(|lock| lock["expiresAt"].as_u64());
+                    .and_then(|lock| Instant::from_json(&lock["expiresAt"]));
                 if lease.is_none_or(|lease| lease > clock.now().min(sim.now())) {
                     return;
                 }
@@ -201,7 +203,7 @@ async fn old_deploy(sim: &Arc<Sim>, minutes: u64) {
                 let shape = &sim.scenario.shape;
                 let root = &shape.files[0];
                 let mut state = root.state.clone();
-                state["lastModified"] = (sim.now() - START).into();
+                state["lastModified"] = millis(sim.now() - START).into();
                 if !root.legacy {
                     let state = serde_json::to_vec_pretty(&state).expect("a state");
                     let _ = bucket.put(&run.key().state(), Put::json(state), When::Always).await;
@@ -224,7 +226,7 @@ fn write_unlocked(sim: &Arc<Sim>) {
     // Only if the stack still has a state.
     let Some(deployment) = deployment else { return };
     let mut state = file.state.clone();
-    state["lastModified"] = (sim.now() - START).into();
+    state["lastModified"] = millis(sim.now() - START).into();
     if !deployment.is_null() {
         state["simDeployment"] = deployment;
     }

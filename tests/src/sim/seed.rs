@@ -22,7 +22,7 @@ pub struct Outcome {
     pub seed: u64,
     pub shape: String,
     /// Virtual milliseconds.
-    pub took: u64,
+    pub took: Duration,
     pub notes: Notes,
 }
 
@@ -34,7 +34,7 @@ impl Outcome {
 }
 
 /// No run may take longer.
-const LONGEST_RUN: u64 = 3 * 24 * 3_600_000;
+const LONGEST_RUN: Duration = ebb_model::time::days(3);
 
 /// Runs the scenario of a seed.
 pub fn run(seed: u64, trace: Trace) -> Outcome {
@@ -132,9 +132,9 @@ pub(super) async fn wait_until_idle(sim: &Arc<Sim>) -> bool {
 /// Checks that five minutes after the last end of a teardown and the last fault, no lock of Ebb is left.
 pub(super) async fn check_locks(sim: &Arc<Sim>) {
     let last = sim.truth.last_teardown_end().max(sim.log.notes().last_fault).max(START);
-    let until = last + 300_000;
+    let until = last + Duration::from_mins(5);
     if sim.now() < until {
-        sim.sleep(Duration::from_millis(until - sim.now())).await;
+        sim.sleep(until - sim.now()).await;
     }
     let scenario = &sim.scenario;
     if scenario.has_large_skews() || scenario.is_denied_for_good() {
@@ -150,9 +150,9 @@ pub(super) async fn check_locks(sim: &Arc<Sim>) {
         // Without its keeper, a lock stays until it expires: an open one until its lease ends, a closed one for five minutes.
         // Where S3 denies the delete, an expired lock may stay.
         let expired_and_denied = lease <= now && !scenario.denials.is_empty();
-        let allowed = expired_and_denied || (keepers_failed && lease <= now + 1_800_000);
+        let allowed = expired_and_denied || (keepers_failed && lease <= now + Duration::from_mins(30));
         sim.check(Invariant::Release, allowed, || {
-            format!("{key} of {} is still there, open {open}, {} s of lease left", name.owner, lease.saturating_sub(now) / 1000)
+            format!("{key} of {} is still there, open {open}, {} s of lease left", name.owner, (lease - now).as_secs())
         });
     }
     sim.check(Invariant::Release, true, String::new);

@@ -25,7 +25,7 @@ pub struct Summary {
 impl Summary {
     fn add(&mut self, outcome: Outcome) {
         self.seeds += 1;
-        self.hours += outcome.took as f64 / 3_600_000.0;
+        self.hours += outcome.took.as_secs_f64() / 3_600.0;
         for (sum, tally) in [
             (&mut self.faults, &outcome.notes.faults),
             (&mut self.done, &outcome.notes.done),
@@ -39,7 +39,7 @@ impl Summary {
             *self.run_results.entry(name.clone()).or_default() += count;
         }
         if !outcome.violations().is_empty() {
-            let line = |v: &super::log::Violation| format!("{:.3} s  {}: {}", v.at as f64 / 1000.0, v.invariant.name(), v.what);
+            let line = |v: &super::log::Violation| format!("{:.3} s  {}: {}", v.at.as_secs_f64(), v.invariant.name(), v.what);
             self.failed.insert(outcome.seed, outcome.violations().iter().map(line).collect());
         }
     }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -24,8 +24,8 @@ pub(super) use whole::may_be_lifted;
 #[serde(rename_all = "camelCase")]
 struct Lock {
     owner: String,
-    timestamp: Millis,
-    expires_at: Millis,
+    timestamp: Instant,
+    expires_at: Instant,
     #[serde(default)]
     operation: String,
 }
@@ -49,9 +49,9 @@ struct Facts {
     /// Lock key → the lock.
     locks: BTreeMap<String, Lock>,
     /// Run and lock key → when the run's open lock was closed or removed.
-    closed: BTreeMap<(RunName, String), Millis>,
+    closed: BTreeMap<(RunName, String), Instant>,
     /// Invocation and lock key → the lock that the invocation last read, and when.
-    readings: BTreeMap<(u64, String), (Option<Lock>, Millis)>,
+    readings: BTreeMap<(u64, String), (Option<Lock>, Instant)>,
     /// Run → the number of the deployment when the run took the lock.
     deployments: BTreeMap<RunName, u64>,
     /// The number of deployments.
@@ -68,9 +68,9 @@ struct Facts {
     retained_in_state: BTreeSet<String>,
     ever_retained: BTreeSet<String>,
     /// When someone else than Ebb last wrote the states. 0 if only the first deployment has.
-    replaced_at: Millis,
+    replaced_at: Instant,
     /// When teardowns ended.
-    teardown_ends: Vec<Millis>,
+    teardown_ends: Vec<Instant>,
 }
 
 /// What really happened.
@@ -93,7 +93,7 @@ impl Truth {
     }
 
     /// When the last teardown ended.
-    pub fn last_teardown_end(&self) -> Millis {
+    pub fn last_teardown_end(&self) -> Instant {
         self.facts().teardown_ends.iter().copied().max().unwrap_or(START)
     }
 
@@ -129,7 +129,7 @@ impl Truth {
     }
 
     /// The existing locks: key, run, whether open, end of the lease.
-    pub fn locks(&self) -> Vec<(String, RunName, bool, Millis)> {
+    pub fn locks(&self) -> Vec<(String, RunName, bool, Instant)> {
         self.facts().locks.iter().map(|(key, lock)| (key.clone(), lock.name(), lock.is_open(), lock.expires_at)).collect()
     }
 }

@@ -3,7 +3,8 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use ebb_model::{Clock, Millis};
+use ebb_model::time::days;
+use ebb_model::{Clock, Instant};
 use ebb_testing::{MemoryBucket, VirtualClock};
 
 use super::aws::Aws;
@@ -19,7 +20,7 @@ use super::scenario::Scenario;
 use super::truth::Truth;
 
 /// When every simulation begins: 2026-08-15.
-pub const START: Millis = 1_786_786_212_123;
+pub const START: Instant = Instant::from_millis(1_786_786_212_123);
 
 /// All secret values contain this text. It must not appear anywhere else.
 pub const SECRET: &str = "S3cretMarker";
@@ -49,7 +50,7 @@ pub struct Actor {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RunName {
     pub owner: String,
-    pub timestamp: Millis,
+    pub timestamp: Instant,
 }
 
 impl Actor {
@@ -98,7 +99,7 @@ impl Sim {
             false => MemoryBucket::plain(&scenario.bucket, Arc::new(time)),
         };
         // cdkd deployed the stack a day ago.
-        bucket.written_at(START - 86_400_000);
+        bucket.written_at(START - days(1));
         let stream = |part| Rng::new(seed, part);
         let sim = Arc::new(Sim {
             scenario,
@@ -136,12 +137,12 @@ impl Sim {
     }
 
     /// The real time; the functions' clocks may differ.
-    pub fn now(&self) -> Millis {
+    pub fn now(&self) -> Instant {
         self.time.now()
     }
 
     /// The time since the start.
-    pub fn elapsed(&self) -> Millis {
+    pub fn elapsed(&self) -> Duration {
         self.now() - START
     }
 
@@ -152,7 +153,7 @@ impl Sim {
 
     /// Whether new faults may happen.
     pub fn injects_faults(&self) -> bool {
-        self.elapsed() < self.scenario.faults_until
+        self.elapsed() < Duration::from_millis(self.scenario.faults_until)
     }
 
     /// `per_mille` while new faults may happen, then 0.

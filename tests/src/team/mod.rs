@@ -15,7 +15,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_api::query::Installation;
-use ebb_model::{Clock, Millis, Result};
+use ebb_model::time::days;
+use ebb_model::{Clock, Instant, Result};
 use ebb_runtime::machines::{ListedExecution, Machine, Machines};
 use ebb_runtime::settings::Settings;
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedHistory, VirtualClock};
@@ -30,7 +31,7 @@ use crate::bench::accounts::organization::Organization;
 use crate::sim::machine::Fault;
 
 /// Thu, 31 Dec 2026 at 00:00 UTC, four days after the deployments.
-const START: Millis = 1_798_675_200_000;
+const START: Instant = Instant::from_millis(1_798_675_200_000);
 const TEAM_STACKS: [&str; 7] =
     ["Platform", "Preview-1-Web", "Preview-1-Api", "Preview-1-Data", "Preview-7-Web", "Preview-7-Api", "Preview-7-Data"];
 /// By logical ID. cdkd 0.284.40 records no paths. Each of these has the hash with which CDK has ended that ID.
@@ -69,19 +70,18 @@ impl Team {
             }
         }
         history.write_to(&self.bucket);
-        self.clock.sleep(Duration::from_millis(history.ended_at().saturating_sub(self.now()))).await;
+        self.clock.sleep(history.ended_at() - self.now()).await;
     }
 
     /// The mail of a sweep that starts at 04:00 UTC, so many days after today.
-    pub async fn mail_after(&self, days: u64, request: Value) -> String {
-        const DAY: Millis = 86_400_000;
-        self.clock.sleep(Duration::from_millis(days * DAY + DAY / 6 - self.now() % DAY)).await;
+    pub async fn mail_after(&self, nights: u64, request: Value) -> String {
+        self.clock.sleep(self.now().start_of(days(1)) + days(nights) + Duration::from_hours(4) - self.now()).await;
         self.sweep(request).await;
         self.clock.sleep(Duration::from_secs(3600)).await;
         self.app.mails().pop().unwrap()
     }
 
-    pub fn now(&self) -> Millis {
+    pub fn now(&self) -> Instant {
         self.clock.now()
     }
 

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use ebb_model::provider::standing::Standing;
 use ebb_model::{
-    Bucket, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource, Run, RunError,
+    Bucket, Code, Context, Current, DeleteError, ErrorKind, Instant, Preflight, Progress, Provider, Reason, Resource, Run,
+    RunError,
 };
 use ebb_worker::ProviderFactory;
 
@@ -77,6 +78,6 @@ impl Provider for Obstacle {
     }
 
     async fn current(&self, _: &Resource, _: &Context<'_>) -> Result<Current, DeleteError> {
-        Ok(Current::created(Some(0)))
+        Ok(Current::created(Some(Instant::EPOCH)))
     }
 }

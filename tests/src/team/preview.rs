@@ -6,7 +6,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_model::{Clock, Millis};
+use ebb_model::time::days;
+use ebb_model::{Clock, Instant};
 pub use ebb_testing::reference::{API, DATA, Deployment, WEB};
 use ebb_testing::{ACCOUNT, MemoryBucket, RecordedVersion, VirtualClock, reference};
 use serde_json::Value;
@@ -54,22 +55,22 @@ pub struct Preview {
 /// A deployment that has the lock of its stack.
 pub struct LockHolder {
     pub stack: &'static str,
-    started_at: Millis,
+    started_at: Instant,
 }
 
 impl Preview {
     /// The preview four days after its first push.
     pub fn deployed(ties: Ties) -> Preview {
         /// Fri, 8 Jan 2027 at 08:00 UTC.
-        const NOW: Millis = 1_799_395_200_000;
+        const NOW: Instant = Instant::from_millis(1_799_395_200_000);
         let clock = Arc::new(VirtualClock::starting_at(NOW));
         let bucket = MemoryBucket::versioned(&format!("cdkd-state-{ACCOUNT}"), clock.clone());
-        let pushed_at = NOW - 4 * 86_400_000;
+        let pushed_at = NOW - days(4);
         let mut preview = Preview { bucket, clock, states: BTreeMap::new() };
         if let Some(samples) = ties.samples() {
             preview.states = STACKS.into_iter().zip(renamed_states(samples)).collect();
             for stack in STACKS {
-                preview.write(stack, Deployment::Changes.files(stack, pushed_at, 0));
+                preview.write(stack, Deployment::Changes.files(stack, pushed_at, Duration::ZERO));
             }
         } else {
             reference::deploy(&preview.bucket, pushed_at);
@@ -78,7 +79,7 @@ impl Preview {
         preview
     }
 
-    pub fn now(&self) -> Millis {
+    pub fn now(&self) -> Instant {
         self.clock.now()
     }
 
@@ -98,7 +99,7 @@ impl Preview {
     /// Runs `cdkd deploy` for one stack. If a teardown has deleted something of it, the run creates that again.
     pub async fn deploy(&self, stack: &str, deployment: Deployment) {
         let deployment = if self.is_whole(stack) { deployment } else { Deployment::Changes };
-        let files = deployment.files(stack, self.now(), 0);
+        let files = deployment.files(stack, self.now(), Duration::ZERO);
         self.wait(RUN).await;
         self.write(stack, files);
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Listing, Millis, Object, Put, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Instant, Listing, Object, Put, Version, When};
 use sha2::{Digest, Sha256};
 
 /// The most keys in one page of a listing.
@@ -28,13 +28,13 @@ struct Content {
     keys: BTreeMap<String, Vec<Stored>>,
     made: u64,
     kms_key: Option<String>,
-    last_modified: Option<Millis>,
+    last_modified: Option<Instant>,
 }
 
 /// A version, or a delete marker when it has no object.
 struct Stored {
     id: String,
-    written_at: Millis,
+    written_at: Instant,
     object: Option<(Bytes, String, BTreeMap<String, String>)>,
 }
 
@@ -59,7 +59,7 @@ impl Content {
         &mut self,
         key: &str,
         versioned: bool,
-        written_at: Millis,
+        written_at: Instant,
         object: Option<(Bytes, String, BTreeMap<String, String>)>,
     ) {
         self.made += 1;
@@ -71,7 +71,7 @@ impl Content {
         versions.push(Stored { id, object, written_at });
     }
 
-    fn put(&mut self, key: &str, versioned: bool, at: Millis, put: Put) -> String {
+    fn put(&mut self, key: &str, versioned: bool, at: Instant, put: Put) -> String {
         let etag = etag_of(&put.body);
         self.push(key, versioned, at, Some((put.body, etag.clone(), put.metadata)));
         etag
@@ -113,7 +113,7 @@ impl MemoryBucket {
     }
 
     /// Sets the time at which all objects were written.
-    pub fn written_at(&self, at: Millis) {
+    pub fn written_at(&self, at: Instant) {
         self.content().last_modified = Some(at);
     }
 
@@ -123,7 +123,7 @@ impl MemoryBucket {
     }
 
     /// Adds a version that was written at this time, or a delete marker without a `body`.
-    pub fn raw_version(&self, key: &str, body: Option<&str>, at: Millis) {
+    pub fn raw_version(&self, key: &str, body: Option<&str>, at: Instant) {
         let object = body.map(|body| (Bytes::from(body.to_owned()), etag_of(body.as_bytes()), BTreeMap::new()));
         self.content().push(key, self.versioned, at, object);
     }
@@ -162,7 +162,7 @@ impl Bucket for MemoryBucket {
 
     async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
         // `Date` has whole seconds.
-        let date = Some(self.clock.now() / 1000 * 1000);
+        let date = Some(self.clock.now().start_of(Duration::from_secs(1)));
         let content = self.content();
         let object = content.current(key).cloned();
         let (kms_key, last_modified) = (content.kms_key.clone(), content.last_modified);
@@ -260,14 +260,14 @@ mod tests {
     use crate::VirtualClock;
 
     fn clock() -> Arc<dyn Clock> {
-        Arc::new(VirtualClock::starting_at(1_786_786_212_123))
+        Arc::new(VirtualClock::starting_at(Instant::from_millis(1_786_786_212_123)))
     }
 
     #[tokio::test(start_paused = true)]
     async fn the_date_of_an_answer_has_whole_seconds() {
         let bucket = MemoryBucket::plain("b", clock());
         bucket.raw_put("k", "x");
-        assert_eq!(bucket.get("k").await.unwrap().unwrap().date, Some(1_786_786_212_000));
+        assert_eq!(bucket.get("k").await.unwrap().unwrap().date, Some(Instant::from_millis(1_786_786_212_000)));
     }
 
     #[tokio::test(start_paused = true)]

@@ -1,8 +1,10 @@
 //! Reads what the real cdkd has left after a history: the files in `tests/histories`.
 
 use std::io;
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
+use ebb_model::time::days;
 use serde_json::Value;
 
 use crate::{ACCOUNT, MemoryBucket};
@@ -14,7 +16,7 @@ pub(crate) const TODAY: &str = "0.390.2";
 #[derive(Clone)]
 pub struct RecordedVersion {
     pub key: String,
-    pub at: Millis,
+    pub at: Instant,
     /// `None` for a delete marker.
     pub body: Option<String>,
 }
@@ -67,9 +69,9 @@ impl RecordedHistory {
 
     /// The lives before and after its `cdkd destroy`. The first is moved ten days back, so that Ebb can tear it down instead.
     pub fn around_destroy(self) -> [RecordedHistory; 2] {
-        const EARLIER: Millis = 10 * 86_400_000;
+        const EARLIER: Duration = days(10);
         let files: Vec<usize> = (0..self.versions.len()).filter(|n| self.versions[*n].key.ends_with(".jsonl")).collect();
-        let day = |at: Millis| ebb_model::text::iso(at)[..10].to_owned();
+        let day = |at: Instant| ebb_model::text::iso(at)[..10].to_owned();
         let mut first = self.versions[..=files[0]].to_vec();
         for version in &mut first {
             let (recorded, earlier) = (day(version.at), day(version.at - EARLIER));
@@ -87,7 +89,7 @@ impl RecordedHistory {
         }
     }
 
-    pub fn ended_at(&self) -> Millis {
+    pub fn ended_at(&self) -> Instant {
         self.versions.iter().map(|version| version.at).max().unwrap_or_default()
     }
 }
@@ -108,7 +110,7 @@ pub fn events_of_replacement(stack: &str, resource_type: &str) -> Vec<(String, S
 
 /// The events and the journal of the failed push of `name-taken`, by key. They are moved to another stack and to the day of `at`,
 /// and have only the table.
-pub fn push_at_taken_name(stack: &ebb_model::StackKey, logical_id: &str, name: &str, at: Millis) -> Vec<(String, String)> {
+pub fn push_at_taken_name(stack: &ebb_model::StackKey, logical_id: &str, name: &str, at: Instant) -> Vec<(String, String)> {
     let [_, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
     let last = |end: &str| push.versions.iter().rfind(|version| version.key.ends_with(end)).cloned().unwrap();
     let (events, journal) = (last(".jsonl"), last("/rollback-journal.json"));
@@ -140,7 +142,7 @@ pub(crate) fn versions_in(file: &str) -> io::Result<Vec<RecordedVersion>> {
         let line: Value = serde_json::from_str(line)?;
         versions.push(RecordedVersion {
             key: line["key"].as_str().unwrap_or_default().to_owned(),
-            at: line["at"].as_u64().unwrap_or_default() / 1000 * 1000,
+            at: Instant::from_secs(line["at"].as_u64().unwrap_or_default() / 1000),
             body: line["body"].as_str().map(str::to_owned),
         });
     }

@@ -1,16 +1,17 @@
 //! Run records of a run without resources, of a partial run and of a dry run.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::payload::PlanNext;
 use ebb_engine::stored::record::{Answer, CheckRecord, DeleteRecord, Ended, RECORD_VERSION, StateDigests};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
-use ebb_model::{Code, Millis, Preflight, Reason, RunResult};
+use ebb_model::{Code, Instant, Preflight, Reason, RunResult};
 use serde_json::json;
 
 use crate::run;
 
-pub const T: Millis = 1_765_000_000_000;
+pub const T: Instant = Instant::from_millis(1_765_000_000_000);
 
 /// A secret that must not be in any output.
 pub const SECRET: &str = "hunter2-correct-horse";
@@ -23,15 +24,15 @@ pub fn record() -> RunRecord {
         record_version: RECORD_VERSION,
         run: run(),
         step: 7,
-        at: T + 60_000,
-        started_at: T + 5_000,
+        at: T + Duration::from_mins(1),
+        started_at: T + Duration::from_secs(5),
         segment: 1,
         events: 120,
         wave: 3,
         answer: Answer { next: PlanNext::Finish, seconds: 0 },
-        drain_until: 0,
-        checks_from: 0,
-        deployed_at: 0,
+        drain_until: Instant::EPOCH,
+        checks_from: Instant::EPOCH,
+        deployed_at: Instant::EPOCH,
         deployment: None,
         foresight: None,
         planned_state: None,
@@ -40,7 +41,7 @@ pub fn record() -> RunRecord {
         orphans: Vec::new(),
         traces: Default::default(),
         exports: Default::default(),
-        neighbours_at: 0,
+        neighbours_at: Instant::EPOCH,
         warnings: Vec::new(),
         kinds_of_warnings: Default::default(),
         warning_kinds: Default::default(),
@@ -58,10 +59,10 @@ pub fn resource(resource_type: &str, status: Status) -> ResourceRecord {
         resource_type: resource_type.into(),
         status,
         delete: DeleteRecord {
-            started_at: if begun { T + 10_000 } else { 0 },
-            ended_at: if status.is_settled() { T + 20_000 } else { 0 },
+            started_at: if begun { T + Duration::from_secs(10) } else { Instant::EPOCH },
+            ended_at: if status.is_settled() { T + Duration::from_secs(20) } else { Instant::EPOCH },
             wave: u64::from(begun),
-            ms: if begun { 1_250 } else { 0 },
+            took: Duration::from_millis(if begun { 1_250 } else { 0 }),
             ..DeleteRecord::default()
         },
         ..ResourceRecord::default()
@@ -71,8 +72,13 @@ pub fn resource(resource_type: &str, status: Status) -> ResourceRecord {
 /// A partial run with resources of many results.
 pub fn partial() -> RunRecord {
     let mut record = record();
-    let at = |resource: ResourceRecord, from: Millis, to: Millis, wave: u64| ResourceRecord {
-        delete: DeleteRecord { started_at: T + from, ended_at: T + to, wave, ..resource.delete },
+    let at = |resource: ResourceRecord, from: u64, to: u64, wave: u64| ResourceRecord {
+        delete: DeleteRecord {
+            started_at: T + Duration::from_millis(from),
+            ended_at: T + Duration::from_millis(to),
+            wave,
+            ..resource.delete
+        },
         ..resource
     };
     let because = |resource: ResourceRecord, reason: Reason, message: &str| ResourceRecord {
@@ -130,14 +136,17 @@ pub fn partial() -> RunRecord {
         ),
     ]);
     if let Some(child) = record.resources.get_mut("S/Child") {
-        child.delete.started_at = 0;
+        child.delete.started_at = Instant::EPOCH;
         child.waited_for = Some("S~Child/Role".into());
     }
     record.stacks.insert("S~Child".into(), StateDigests { before: "c".into(), after: "c".into(), removed: false });
     record.orphans = vec!["S/OldBucket".into()];
     record.warnings = vec!["S/Queue depends on Gone, which is not in the stack any more; ignored".into()];
-    record.ended =
-        Some(Ended { result: RunResult::Partial, at: T + 140_000, message: Some("3 of 10 resources deleted; 3 failed".into()) });
+    record.ended = Some(Ended {
+        result: RunResult::Partial,
+        at: T + Duration::from_secs(140),
+        message: Some("3 of 10 resources deleted; 3 failed".into()),
+    });
     record
 }
 
@@ -161,6 +170,6 @@ pub fn dry() -> RunRecord {
             },
         ),
     ]);
-    record.ended = Some(Ended { result: RunResult::DryRun, at: T + 61_000, message: None });
+    record.ended = Some(Ended { result: RunResult::DryRun, at: T + Duration::from_secs(61), message: None });
     record
 }

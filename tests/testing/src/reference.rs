@@ -2,9 +2,12 @@
 
 mod runs;
 
+use std::time::Duration;
+
 use ebb_model::id::execution::{is_run_id, start_of_run};
 use ebb_model::text::iso;
-use ebb_model::{Millis, StackKey};
+use ebb_model::time::days;
+use ebb_model::{Instant, StackKey};
 pub use runs::Deployment;
 
 use crate::recorded_history::{TODAY, versions_in};
@@ -15,20 +18,20 @@ pub const API: &str = "Preview-42-Api";
 pub const WEB: &str = "Preview-42-Web";
 
 /// Writes `Platform` and the first push of the preview.
-pub fn deploy(bucket: &MemoryBucket, at: Millis) {
+pub fn deploy(bucket: &MemoryBucket, at: Instant) {
     push(bucket, "platform", at);
     push(bucket, "first", at);
 }
 
 /// Writes the push with this name, as if its first run had started `at` this time.
-pub fn push(bucket: &MemoryBucket, name: &str, at: Millis) {
+pub fn push(bucket: &MemoryBucket, name: &str, at: Instant) {
     for version in recorded(name, at) {
         bucket.raw_version(&version.key, version.body.as_deref(), version.at);
     }
 }
 
 /// The key and the body of the first file of events of that push, for any stack.
-pub fn events_of_push(stack: &StackKey, name: &str, at: Millis) -> (String, String) {
+pub fn events_of_push(stack: &StackKey, name: &str, at: Instant) -> (String, String) {
     let events = recorded(name, at).into_iter().find(|version| run_of(version).is_some()).unwrap();
     (stack.events(run_of(&events).unwrap()), events.body.unwrap().replace(DATA, &stack.stack))
 }
@@ -37,9 +40,9 @@ fn run_of(version: &RecordedVersion) -> Option<&str> {
     version.key.strip_suffix(".jsonl")?.rsplit('/').next()
 }
 
-fn recorded(name: &str, at: Millis) -> Vec<RecordedVersion> {
+fn recorded(name: &str, at: Instant) -> Vec<RecordedVersion> {
     let mut versions = versions_in(&format!("../reference/{TODAY}/{name}.jsonl")).unwrap();
-    let shift = Shift { from: versions.iter().find_map(run_of).and_then(start_of_run).unwrap(), to: at, delay: 0 };
+    let shift = Shift { from: versions.iter().find_map(run_of).and_then(start_of_run).unwrap(), to: at, delay: Duration::ZERO };
     for version in &mut versions {
         shift.apply(version);
     }
@@ -47,10 +50,10 @@ fn recorded(name: &str, at: Millis) -> Vec<RecordedVersion> {
 }
 
 struct Shift {
-    from: Millis,
-    to: Millis,
+    from: Instant,
+    to: Instant,
     /// How much later everything happens that follows the start of the run.
-    delay: Millis,
+    delay: Duration,
 }
 
 impl Shift {
@@ -62,10 +65,10 @@ impl Shift {
         version.at = self.time(version.at);
     }
 
-    fn time(&self, at: Millis) -> Millis {
+    fn time(&self, at: Instant) -> Instant {
         /// cdkd reads the clock several times for the start of one run.
-        const START: Millis = 50;
-        let moved = at + self.to - self.from;
+        const START: Duration = Duration::from_millis(50);
+        let moved = Instant::from_millis(at.as_millis() + self.to.as_millis() - self.from.as_millis());
         if at > self.from + START { moved + self.delay } else { moved }
     }
 
@@ -91,8 +94,8 @@ impl Shift {
         {
             return iso(self.time(at));
         }
-        match word.parse::<Millis>() {
-            Ok(at) if at.abs_diff(self.from) < 86_400_000 => self.time(at).to_string(),
+        match word.parse().map(Instant::from_millis) {
+            Ok(at) if at.abs_diff(self.from) < days(1) => self.time(at).as_millis().to_string(),
             _ => word.to_owned(),
         }
     }

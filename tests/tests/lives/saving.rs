@@ -242,7 +242,7 @@ fn a_request_saves_its_data_although_a_lock_a_keep_a_resource_a_neighbour_or_its
             "Kept" => story.keep_for_a_day("Preview1"),
             "Guarded" => story.protect(&guarded),
             "ActiveImports" => story.start_using("Preview2", &news),
-            _ => request["plan"] = ebb_model::run_id("", 0).into(),
+            _ => request["plan"] = ebb_model::run_id("", ebb_model::Instant::EPOCH).into(),
         }
         let output = story.tear_down("Preview1", request);
         story.check(output["refusal"] == cause || output["result"] == cause, cause);

@@ -9,7 +9,7 @@ use ebb_api::payload::{
 };
 use ebb_engine::{Guardrails, RunOutput, RunRecord, Task, TaskOutcome, TaskResult, migrate};
 use ebb_model::aws::Services;
-use ebb_model::{Code, Execution, Run};
+use ebb_model::{Code, Execution, Instant, Run};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use futures::future::LocalBoxFuture;
 use serde::de::DeserializeOwned;
@@ -48,7 +48,7 @@ pub(crate) struct App {
 impl App {
     /// An app with the stack `S`.
     pub(crate) fn with(resources: Value) -> App {
-        let clock = Arc::new(VirtualClock::starting_at(1_765_000_000_000));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::from_millis(1_765_000_000_000)));
         let bucket = MemoryBucket::plain("state", clock.clone());
         let account = SingleAccount::new(Arc::new(bucket.clone()));
         let (services, executions) = (account.services(clock), AtomicU32::default());

@@ -7,8 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ebb_model::provider::standing::Standing;
 use ebb_model::{
-    Bucket, Code, Context, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Reason, Remedy, Resource,
-    Result, Run,
+    Bucket, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Remedy, Resource, Result, Run,
 };
 use ebb_worker::ProviderFactory;
 use serde_json::json;
@@ -20,7 +19,7 @@ pub(crate) enum Trouble {
     /// Its delete fails with an error of AWS that has this way out.
     Lasts(Remedy),
     /// Something uses it for so long after its delete has begun.
-    UsedFor(Millis),
+    UsedFor(Duration),
     /// AWS fails its first request, and never ends the next one.
     Relapses,
     /// The provider cannot address it, or cannot tell whether it is deleted.
@@ -98,7 +97,7 @@ impl Provider for Aws {
             return Err(DeleteError { kind: ErrorKind::AlreadyGone, ..DeleteError::fatal(Reason::aws("NotFound"), "") });
         }
         Ok(match trouble {
-            Some(Trouble::CreatedAgain) => Current::created(Some(ctx.deployed_at + 86_400_000)),
+            Some(Trouble::CreatedAgain) => Current::created(Some(ctx.deployed_at + Duration::from_hours(24))),
             Some(Trouble::Changed) => Current::setting([json!({"PolicyDocument": "another one"})]),
             _ => Current::default(),
         })

@@ -1,5 +1,7 @@
 //! The advice fits the cause: a refusal says which one it has, and an error of AWS has its way out.
 
+use std::time::Duration;
+
 use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::User;
 use ebb_model::cause::remedy::Policy;
@@ -87,7 +89,7 @@ async fn resource_timeout_lengthens_the_wait_for_the_end_of_a_use() {
         (json!("4h"), RunResult::Deleted),
         (json!("AWS::EC2::Subnet=4h"), RunResult::Deleted),
     ] {
-        let output = network(Trouble::UsedFor(3 * 3_600_000)).tear_down(json!({"resourceTimeout": timeout})).await;
+        let output = network(Trouble::UsedFor(Duration::from_hours(3))).tear_down(json!({"resourceTimeout": timeout})).await;
         assert_eq!(output.result, result, "{timeout}: {output:?}");
     }
 }

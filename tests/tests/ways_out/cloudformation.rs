@@ -271,7 +271,7 @@ async fn a_late_delete_asks_again() {
         let staying = App::with(resources.clone()).existing();
         resources["Slow"] = row(QUEUE, json!({"dependencies": staying}));
         let app = answering(stack(resources), vec![Ok(Standing::default()), Ok(owned())]);
-        app.trouble("Slow", Trouble::UsedFor(6 * 60_000));
+        app.trouble("Slow", Trouble::UsedFor(Duration::from_mins(6)));
         assert_eq!((app.tear_down(json!({})).await.result, app.existing()), (RunResult::Partial, staying));
     }
 }

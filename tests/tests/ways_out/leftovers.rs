@@ -1,6 +1,6 @@
 //! What a run for leftovers says.
 
-use ebb_model::RunResult;
+use ebb_model::{Instant, RunResult};
 use serde_json::{Value, json};
 
 use crate::app::{App, KEY, TABLE, row};
@@ -26,7 +26,7 @@ async fn a_leftover_key_waits_30_days() {
 async fn dismissed_leftovers_are_nothing_to_do_and_no_list_is_an_error() {
     let app = having_left(json!({"Orders": row(TABLE, json!({}))})).await;
     let key = ebb_model::StackKey::new("cdkd", "S", "us-east-1");
-    let clock = ebb_testing::VirtualClock::starting_at(1_765_000_100_000);
+    let clock = ebb_testing::VirtualClock::starting_at(Instant::from_millis(1_765_000_100_000));
     ebb_store::leftovers::dismiss(&app.bucket, &clock, &key, |_| true).await.unwrap();
     assert_eq!(app.tear_down(json!({"onlyLeftovers": true})).await.result, RunResult::NothingToDo);
     let all =

@@ -7,7 +7,7 @@ mod tests;
 
 pub use address::AnswerAddress;
 use ebb_engine::RunOutput;
-use ebb_model::{Millis, Result, Run, json, run_id};
+use ebb_model::{Instant, Result, Run, json, run_id};
 use serde::{Deserialize, Serialize};
 
 use crate::finished::{Finished, teardown_output};
@@ -83,7 +83,7 @@ impl Answer {
 
 /// A value for `answerId`. `unique` is any text that no other sender has in the same millisecond. The ID has the form of a run's,
 /// so its name says when the answer is old.
-pub fn new_id(unique: &str, now: Millis) -> String {
+pub fn new_id(unique: &str, now: Instant) -> String {
     run_id(unique, now)
 }
 

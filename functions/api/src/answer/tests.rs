@@ -26,7 +26,15 @@ fn address(input: &str) -> Option<AnswerAddress> {
 
 fn finished(status: &str, cause: &Value) -> Finished {
     let (execution, input, cause) = (EXECUTION.to_owned(), event(SENDER, &json!({})), Some(cause.to_string()));
-    Finished { execution, status: status.to_owned(), input, output: None, error: None, cause, started_at: 1 }
+    Finished {
+        execution,
+        status: status.to_owned(),
+        input,
+        output: None,
+        error: None,
+        cause,
+        started_at: Instant::from_millis(1),
+    }
 }
 
 #[test]
@@ -63,7 +71,7 @@ fn a_request_that_cannot_get_its_answer_is_refused() {
         let message = Request::parse(&input).unwrap_err().message;
         assert!(message.starts_with(fix), "{message}");
     }
-    assert!(is_run_id(&new_id("any text", 1_765_000_000_000)));
+    assert!(is_run_id(&new_id("any text", Instant::from_millis(1_765_000_000_000))));
 }
 
 #[test]

@@ -4,7 +4,7 @@ pub mod one_mail;
 
 use ebb_engine::RunOutput;
 use ebb_engine::sweep::summary::SweepOutput;
-use ebb_model::{Execution, Millis, RunResult, run_id, text};
+use ebb_model::{Execution, Instant, RunResult, run_id, text};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -22,7 +22,7 @@ pub struct Finished {
     pub output: Option<String>,
     pub error: Option<String>,
     pub cause: Option<String>,
-    pub started_at: Millis,
+    pub started_at: Instant,
 }
 
 impl Finished {

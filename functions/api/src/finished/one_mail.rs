@@ -40,7 +40,7 @@ impl Finished {
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::End;
+    use ebb_model::{End, Instant};
     use serde_json::json;
 
     use super::*;
@@ -50,13 +50,13 @@ mod tests {
     fn teardown(name: &str, input: &Value) -> Finished {
         let execution = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:{name}");
         let (status, input) = ("SUCCEEDED".to_owned(), input.to_string());
-        Finished { execution, status, input, output: None, error: None, cause: None, started_at: 9 }
+        Finished { execution, status, input, output: None, error: None, cause: None, started_at: Instant::from_millis(9) }
     }
 
     fn sweep(end: Option<(&str, Option<&str>)>) -> Execution {
         let end =
             end.map(|(status, error)| End { status: status.into(), output: None, error: error.map(Into::into), cause: None });
-        Execution { input: String::new(), started_at: 7, running: end.is_none(), redriven: false, end }
+        Execution { input: String::new(), started_at: Instant::from_millis(7), running: end.is_none(), redriven: false, end }
     }
 
     #[test]
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn a_teardown_that_no_sweep_reports_keeps_its_mail() {
-        let own = teardown(&format!("{}-0.0-Web", run_id(SWEEP, 7)), &json!({}));
+        let own = teardown(&format!("{}-0.0-Web", run_id(SWEEP, Instant::from_millis(7))), &json!({}));
         let ends = [None, Some(("SUCCEEDED", None)), Some(("FAILED", Some("Partial")))];
         assert_eq!(ends.map(|end| own.is_reported_by(SWEEP, &sweep(end))), [true; 3]);
         let ends = [("ABORTED", None), ("TIMED_OUT", None), ("FAILED", Some("Error"))];

@@ -4,7 +4,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_engine::sweep::excluded::is_meant_to_stay;
 use ebb_model::request::NameInSweep;
-use ebb_model::{ExecutionArn, Millis, Refusal, RunResult};
+use ebb_model::{ExecutionArn, Instant, Refusal, RunResult};
 use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
@@ -117,7 +117,7 @@ fn has_swept_again(later: &HistoryRun, run: &HistoryRun) -> bool {
 impl HistoryRun {
     /// Of these `runs` of a stack, the last one that has met the lock of another stack. It counts for a failure that has begun at
     /// `since`, unless it had ended by then. That can be the failure itself.
-    pub fn last_that_met_other_lock<'a>(runs: impl Iterator<Item = &'a HistoryRun>, since: Millis) -> Option<&'a HistoryRun> {
+    pub fn last_that_met_other_lock<'a>(runs: impl Iterator<Item = &'a HistoryRun>, since: Instant) -> Option<&'a HistoryRun> {
         runs.filter(|run| run.ended_at >= Some(since) && run.has_met_other_lock()).max_by_key(|run| run.ended_at)
     }
 

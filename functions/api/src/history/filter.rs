@@ -1,6 +1,6 @@
 //! Which runs someone asks for.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::request::NameInSweep;
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,7 @@ use crate::list::search::StackSearch;
 #[serde(rename_all = "camelCase", default)]
 pub struct HistoryFilter {
     /// Only runs that have not ended before this time.
-    pub since: Millis,
+    pub since: Instant,
     /// At most so many runs that have ended.
     pub most: Option<usize>,
     /// The name of a sweep, or a [`StackSearch`].
@@ -54,7 +54,7 @@ impl HistoryFilter {
     }
 
     /// Whether it may show the teardown of a sweep that has this name, and has succeeded.
-    pub fn may_show_success(&self, execution: &str, started_at: Millis, name: &NameInSweep<'_>) -> bool {
+    pub fn may_show_success(&self, execution: &str, started_at: Instant, name: &NameInSweep<'_>) -> bool {
         let is_of_run = |id: &String| id == name.sweep_id || *id == ebb_model::run_id(execution, started_at);
         !self.failed
             && self.name.as_deref().is_none_or(|pattern| name.may_match(pattern))

@@ -6,7 +6,9 @@ use ebb_engine::sweep::summary::{StackReport, SweepOutput};
 use ebb_engine::sweep::{Location, Sweep, SweepRequest};
 use ebb_engine::{Guardrails, migrate};
 use ebb_model::request::{DASHBOARD_PREFIX, NameInSweep, PLAN_PREFIX, is_name_of_command};
-use ebb_model::{Execution, ExecutionArn, Request, Scope, account_of_role, is_account, is_region, is_stack_name, run_id, text};
+use ebb_model::{
+    Execution, ExecutionArn, Instant, Request, Scope, account_of_role, is_account, is_region, is_stack_name, run_id, text,
+};
 use serde_json::Value;
 
 use super::{Attention, HistoryRun, LeftStack, RunKind, StackAt, StartedBy, SweepEntry};
@@ -176,7 +178,7 @@ fn place_of(location: &Location) -> Place {
 
 /// Returns the locations in the input of a sweep, or none if the request is not valid.
 fn locations(input: &str, execution: &str, default_prefix: &str) -> Vec<Location> {
-    let sweep = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, 0, default_prefix));
+    let sweep = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, Instant::EPOCH, default_prefix));
     sweep.map(|sweep| sweep.locations).unwrap_or_default()
 }
 

@@ -17,7 +17,7 @@ use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::StackReport;
 use ebb_model::json::is_default;
 use ebb_model::request::label::ShortNames;
-use ebb_model::{ExecutionArn, Millis, RunResult};
+use ebb_model::{ExecutionArn, Instant, RunResult};
 pub use filter::HistoryFilter;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -53,16 +53,16 @@ pub struct History {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
     /// Its end, or [`Position::RUNNING`].
-    pub at: Millis,
+    pub at: Instant,
     pub execution: String,
 }
 
 impl Position {
     /// Later than any end, and exact in JSON.
-    pub(crate) const RUNNING: Millis = (1 << 53) - 1;
+    pub(crate) const RUNNING: Instant = Instant::MAX;
 
     /// Returns the place of an execution in the history. One that still runs comes before all that have ended.
-    pub fn new(execution: &str, ended_at: Option<Millis>) -> Position {
+    pub fn new(execution: &str, ended_at: Option<Instant>) -> Position {
         Position { at: ended_at.unwrap_or(Position::RUNNING), execution: execution.to_owned() }
     }
 }
@@ -103,9 +103,9 @@ pub struct HistoryRun {
     pub started_by: Option<StartedBy>,
     /// Who says that they have started it, or its sweep, with the command.
     pub caller: Option<String>,
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// `None` while it runs, as is `result`.
-    pub ended_at: Option<Millis>,
+    pub ended_at: Option<Instant>,
     pub result: Option<RunResult>,
     /// Whether Step Functions has ended it, and no person.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -254,7 +254,7 @@ impl fmt::Display for StartedBy {
 pub struct Shown {
     pub runs: Vec<HistoryRun>,
     /// Set if there may be more: none of those has ended after this time.
-    pub more_until: Option<Millis>,
+    pub more_until: Option<Instant>,
 }
 
 impl History {

@@ -5,7 +5,7 @@ use ebb_model::id::names::MAX_STACK_NAME;
 use ebb_model::json::is_default;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::text::glob;
-use ebb_model::{Millis, Result, RunResult};
+use ebb_model::{Instant, Result, RunResult};
 use globset::GlobSet;
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +18,7 @@ pub struct LeftoverFilter {
     /// The name of a stack, or a pattern with `*` and `?`.
     pub stacks: Option<String>,
     /// Only what was left at this time or earlier.
-    pub left_until: Option<Millis>,
+    pub left_until: Option<Instant>,
     /// `logGroup` also means a log group that its template retains.
     pub kinds: Vec<Kind>,
     /// Names in AWS, construct paths or logical IDs.

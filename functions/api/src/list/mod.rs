@@ -2,11 +2,13 @@
 
 pub mod search;
 
+use std::time::Duration;
+
 use ebb_engine::RunOutput;
 use ebb_engine::keeps::Kept;
 use ebb_engine::lock::Reading;
 use ebb_engine::sweep::stuck::StuckLeftover;
-use ebb_model::{Millis, Object, RunError};
+use ebb_model::{Instant, Object, RunError};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,9 +53,9 @@ pub struct ListedStack {
     pub owner: Option<String>,
     /// `None` if its state cannot be read.
     pub resources: Option<usize>,
-    pub last_modified: Option<Millis>,
+    pub last_modified: Option<Instant>,
     /// The time from which its age counts.
-    pub last_push_at: Option<Millis>,
+    pub last_push_at: Option<Instant>,
     /// Everything that a teardown would meet, the most important first. Empty for an ordinary stack.
     pub status: Vec<Standing>,
     /// Whether its first deployment has written no state: it has failed, was cancelled, or still runs.
@@ -80,12 +82,12 @@ pub struct ListedStack {
 #[serde(tag = "is", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Next {
     /// A sweep has named it in its notice, and deletes it unless it is kept or changed before.
-    Announced { sweep: String, at: Millis },
+    Announced { sweep: String, at: Instant },
     /// The first start of a schedule that chooses it, if nothing changes until then.
     Scheduled {
         schedule: String,
-        at: Millis,
-        announced_at: Option<Millis>,
+        at: Instant,
+        announced_at: Option<Instant>,
         /// Whether the forecast has left out the leftovers of other stacks, which can put the start off.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         is_earliest: bool,
@@ -100,7 +102,7 @@ pub enum Next {
 
 impl Next {
     /// Returns when a sweep or a schedule begins the delete, or `None` if none will or Ebb cannot tell when.
-    pub fn deletes_at(&self) -> Option<Millis> {
+    pub fn deletes_at(&self) -> Option<Instant> {
         match self {
             Next::Announced { at, .. } | Next::Scheduled { at, .. } => Some(*at),
             Next::Needed { .. } | Next::Stays { .. } | Next::Unknown => None,
@@ -121,7 +123,8 @@ pub struct HowFar {
     pub deleted: usize,
     pub resources: usize,
     /// The typical time until the end.
-    pub left_ms: Option<Millis>,
+    #[serde(rename = "leftMs", with = "ebb_model::time::optional_millis", default)]
+    pub time_left: Option<Duration>,
 }
 
 /// A teardown that has left the stack.
@@ -129,7 +132,7 @@ pub struct HowFar {
 #[serde(rename_all = "camelCase")]
 pub struct LastTeardown {
     pub execution: String,
-    pub ended_at: Millis,
+    pub ended_at: Instant,
     /// Whether it has tried a delete.
     pub has_begun: bool,
     /// Whether Step Functions has ended it, and no person.
@@ -137,7 +140,7 @@ pub struct LastTeardown {
     pub timed_out: bool,
     /// If a sweep has chosen the stack for its age: the `lastModified` of its state at that time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub due_state: Option<Millis>,
+    pub due_state: Option<Instant>,
     /// Its request, or that of a later refusal, if that names [other stacks that a lock has stopped](ebb_model::request::context::RequestContext::other_locks).
     #[serde(rename = "requestBesideLocks")]
     #[serde(default, skip_serializing_if = "Option::is_none", with = "ebb_model::request::json::optional")]
@@ -196,8 +199,8 @@ pub struct HeldLock {
     /// Empty if the lock names none, or cannot be read.
     pub owner: String,
     pub operation: String,
-    pub since: Option<Millis>,
-    pub expires_at: Option<Millis>,
+    pub since: Option<Instant>,
+    pub expires_at: Option<Instant>,
     pub is_expired: bool,
     /// Whether a teardown of Ebb holds it, or the keeper that ends one.
     pub is_of_ebb: bool,
@@ -212,7 +215,7 @@ impl HeldLock {
     }
 
     /// Describes the lock in an object of the bucket. One that cannot be read has only its ETag, and never expires.
-    pub fn from_object(object: &Object, now: Millis) -> HeldLock {
+    pub fn from_object(object: &Object, now: Instant) -> HeldLock {
         let etag = object.etag.clone();
         let Reading::Lock(lock) = Reading::parse(&object.body) else { return HeldLock { etag, ..HeldLock::default() } };
         HeldLock {
@@ -242,7 +245,7 @@ impl ListedStack {
     }
 
     /// Returns when the stack's keep ends. `None` if it is not kept, and also for a keep that cannot be read.
-    pub fn kept_until(&self) -> Option<Millis> {
+    pub fn kept_until(&self) -> Option<Instant> {
         self.status.iter().find_map(|standing| match standing {
             Standing::Kept { kept, .. } => Some(kept.as_ref()?.until),
             _ => None,
@@ -259,7 +262,7 @@ impl ListedStack {
     }
 
     /// When a sweep or a schedule begins to delete it.
-    pub fn goes_at(&self) -> Option<Millis> {
+    pub fn goes_at(&self) -> Option<Instant> {
         self.next.as_ref()?.deletes_at()
     }
 }

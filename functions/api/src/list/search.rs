@@ -35,6 +35,7 @@ impl StackSearch {
 
 #[cfg(test)]
 mod tests {
+    use ebb_model::Instant;
     use ebb_model::request::NameInSweep;
 
     use super::*;
@@ -56,7 +57,8 @@ mod tests {
             ("PR-*", false),
         ] {
             let filter = HistoryFilter { name: Some(word.into()), ..HistoryFilter::default() };
-            let in_history = filter.may_show_success("", 0, &NameInSweep::parse(&execution).unwrap()) && filter.shows(&run);
+            let in_history =
+                filter.may_show_success("", Instant::EPOCH, &NameInSweep::parse(&execution).unwrap()) && filter.shows(&run);
             assert_eq!((StackSearch::parse(word).unwrap().finds(stack, Some(owner)), in_history), (is_found, is_found), "{word}");
         }
         assert!(StackSearch::parse("[*").is_err());

@@ -1,7 +1,7 @@
 //! What Ebb has done about an objection. It is the output of the execution, a part of the sender's answer, and the detail of an event.
 
 use ebb_model::json::is_default;
-use ebb_model::{Millis, RunError, RunResult, text};
+use ebb_model::{Instant, RunError, RunResult, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -47,7 +47,7 @@ pub struct KeepOfStack {
 #[serde(rename_all = "camelCase")]
 pub struct Notice {
     pub sweep: String,
-    pub until: Millis,
+    pub until: Instant,
     pub only_leftovers: bool,
 }
 

@@ -5,10 +5,12 @@ mod answer;
 #[cfg(test)]
 mod tests;
 
+use std::time::Duration;
+
 pub use answer::{KeepOfStack, Notice, ObjectionAnswer, Trouble};
 use ebb_model::id::execution::is_run_id;
 use ebb_model::request::input::{Input, require};
-use ebb_model::{Millis, Refusal, Result, StackRef, Target, account_of_role};
+use ebb_model::{Instant, Refusal, Result, StackRef, Target, account_of_role};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -46,8 +48,9 @@ pub struct Objection {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct KeepWish {
     pub stacks: Vec<String>,
-    pub ms: Millis,
-    pub until: Option<Millis>,
+    #[serde(rename = "ms", with = "ebb_model::time::in_millis")]
+    pub length: Duration,
+    pub until: Option<Instant>,
     pub who: String,
     pub why: String,
 }
@@ -94,7 +97,7 @@ impl ObjectionRequest {
                 "objection.keep.stacks",
                 format_args!("must be a list of at most {MAX_STACKS}"),
             )?;
-            KeepRequest::check_terms(keep.ms, keep.until, &keep.who, &keep.why)?;
+            KeepRequest::check_terms(keep.length, keep.until, &keep.who, &keep.why)?;
         }
         for stack in keep.iter().flat_map(|keep| &keep.stacks).chain(retain.iter().map(|retain| &retain.stack)) {
             self.place().check_stack(stack, self.region.as_deref())?;
@@ -121,6 +124,13 @@ impl ObjectionRequest {
 impl KeepWish {
     /// Returns the lock-keeper's request that keeps one stack on these terms.
     pub fn request(&self, stack: StackRef, place: &Place) -> KeepRequest {
-        KeepRequest { place: place.clone(), stack, ms: self.ms, until: self.until, who: self.who.clone(), why: self.why.clone() }
+        KeepRequest {
+            place: place.clone(),
+            stack,
+            length: self.length,
+            until: self.until,
+            who: self.who.clone(),
+            why: self.why.clone(),
+        }
     }
 }

@@ -46,7 +46,13 @@ fn it_can_ask_for_nothing_but_one_keep_or_one_retain() {
 #[test]
 fn a_keep_of_less_than_an_hour_needs_its_end() {
     let parse = |ms: u64, until: Option<u64>| {
-        let keep = KeepWish { stacks: vec!["Shop".into()], ms, until, who: "Ana".into(), why: "demo".into() };
+        let keep = KeepWish {
+            stacks: vec!["Shop".into()],
+            length: Duration::from_millis(ms),
+            until: until.map(Instant::from_millis),
+            who: "Ana".into(),
+            why: "demo".into(),
+        };
         ObjectionRequest::parse(&event(json!({"objection": {"keep": keep}})))
     };
     for ms in [7, 604_800, 3_599_999] {
@@ -61,14 +67,14 @@ fn a_keep_of_less_than_an_hour_needs_its_end() {
 
 #[test]
 fn the_longest_answer_fits_twice_into_one_call_of_eventbridge() {
-    let kept = Kept::new(1, &"𠮷".repeat(100), &"𠮷".repeat(300), 1);
+    let kept = Kept::new(Instant::from_millis(1), &"𠮷".repeat(100), &"𠮷".repeat(300), Instant::from_millis(1));
     let one = KeepOfStack {
         stack: "S".repeat(512),
         region: "ap-southeast-2".into(),
         answer: Some(KeepAnswer { keeping: Keeping::TooLate(kept), lock_owner: Some("o".repeat(200)) }),
         error: None,
         is_deleted: true,
-        notice: Some(Notice { sweep: "n".repeat(64), until: 1, only_leftovers: false }),
+        notice: Some(Notice { sweep: "n".repeat(64), until: Instant::from_millis(1), only_leftovers: false }),
     };
     let stacks = vec![one.stack.clone(); MAX_STACKS];
     let answer = ObjectionAnswer { stacks, keeps: vec![one; MAX_STACKS], ..ObjectionAnswer::default() };

@@ -2,10 +2,12 @@
 
 pub mod waits;
 
+use std::time::Duration;
+
 use ebb_engine::plan::EffectGroup;
 use ebb_engine::stored::record::LastCall;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, plan};
-use ebb_model::{Code, Millis, Preflight, Reason, Remedy, text};
+use ebb_model::{Code, Instant, Preflight, Reason, Remedy, text};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,7 +15,8 @@ use serde::{Deserialize, Serialize};
 pub struct RunProgress {
     pub resources: Vec<ResourceProgress>,
     /// The typical time until the end.
-    pub left_ms: Option<Millis>,
+    #[serde(rename = "leftMs", with = "ebb_model::time::optional_millis", default)]
+    pub time_left: Option<Duration>,
     /// Only in a dry run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub effects: Vec<EffectGroup>,
@@ -36,7 +39,8 @@ pub struct ResourceProgress {
     /// `Waiting` also during its preflight check.
     pub status: Status,
     /// How long its delete has taken, or takes so far.
-    pub ms: Option<Millis>,
+    #[serde(rename = "ms", with = "ebb_model::time::optional_millis", default)]
+    pub took: Option<Duration>,
     /// Whether its preflight check has found protection or data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_guarded: bool,
@@ -56,7 +60,7 @@ pub struct ResourceWait {
     #[serde(rename = "for")]
     pub awaited: Awaited,
     /// When Ebb stops waiting. `None` if that is when the rest of the run has ended.
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -83,7 +87,7 @@ impl ResourceWait {
         let is_in_use = row.delete.remedy == Some(Remedy::EndUse)
             || row.delete.callback_context.error.as_ref().is_some_and(|error| error.in_use);
         let awaited = match row.reason {
-            _ if row.delete.waits_until == 0 => return None,
+            _ if !row.delete.waits_until.is_set() => return None,
             _ if !row.is_being_deleted() => Awaited::Check,
             None => Awaited::Delete,
             Some(Reason::Ebb(Code::NotReleased)) => Awaited::Release,
@@ -111,11 +115,11 @@ const MAX_WHY: usize = 200;
 impl RunProgress {
     /// Returns how far a run is, by its record: the status of each resource and, with a `graph`, the typical time until the end.
     /// `graph` has the resources that the states still record.
-    pub fn from_record(record: &RunRecord, graph: Option<&Graph>, now: Millis) -> RunProgress {
+    pub fn from_record(record: &RunRecord, graph: Option<&Graph>, now: Instant) -> RunProgress {
         let spent = |row: &ResourceRecord| match row.delete.started_at {
-            0 => None,
-            started if row.is_being_deleted() => Some(now.saturating_sub(started)),
-            started => (row.status == Status::Deleted).then(|| row.delete.ended_at.saturating_sub(started)),
+            started if !started.is_set() => None,
+            started if row.is_being_deleted() => Some(now - started),
+            started => (row.status == Status::Deleted).then(|| row.delete.ended_at - started),
         };
         // The first wave can find that the data of a marked key is gone. The run then deletes what it was going to leave.
         let is_decided = record.run.dry_run || record.has_begun() || record.ended.is_some();
@@ -125,21 +129,21 @@ impl RunProgress {
             physical_id: record.run.dry_run.then(|| text::brief(&row.physical_id, MAX_WHY)),
             construct_path: row.construct_path.clone(),
             status: if is_decided && row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
-            ms: spent(row),
+            took: spent(row),
             is_guarded: row.guard().is_some(),
             why: why(row).map(|why| text::brief(why, MAX_WHY)),
             wait: ResourceWait::from_row(row),
             part_of: row.stay.shared.as_ref().and_then(|shared| shared.part_of.clone()),
         };
-        let left_ms = graph.map(|graph| {
+        let time_left = graph.map(|graph| {
             let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());
-            let seconds = |node: usize| row(node).and_then(spent).map_or(0.0, |ms| ms as f64 / 1000.0);
-            (CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as Millis
+            let seconds = |node: usize| row(node).and_then(spent).map_or(0.0, |spent| spent.as_secs_f64());
+            Duration::from_millis((CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as u64)
         });
         let effects = if record.run.dry_run { plan::effects_in_record(record) } else { Vec::new() };
         RunProgress {
             resources: record.resources.iter().filter(|(_, row)| !record.has_found_gone(row)).map(resource).collect(),
-            left_ms,
+            time_left,
             effects,
             plan: None,
         }

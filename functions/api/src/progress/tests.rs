@@ -1,16 +1,16 @@
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_engine::graph::testing::graph;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Status, TaskOutcome, TaskResult, waves};
 use ebb_model::provider::progress::PassingError;
-use ebb_model::{CallbackContext, Code, Millis, Preflight, Reason, Run};
+use ebb_model::{CallbackContext, Code, Instant, Preflight, Reason, Run};
 use serde_json::json;
 
 use super::{Awaited, ResourceWait, RunProgress};
 
-const START: Millis = 1_000_000;
-const MINUTE: Millis = 60_000;
+const START: Instant = Instant::from_millis(1_000_000);
 
 /// The wait of a resource of this type after its first task has answered `result`.
 fn wait_after(resource_type: &str, result: TaskResult) -> (Option<ResourceWait>, Option<String>) {
@@ -27,7 +27,7 @@ fn wait_after(resource_type: &str, result: TaskResult) -> (Option<ResourceWait>,
     (resource.wait, resource.why)
 }
 
-fn after_error(reason: Reason, in_use: bool, until: Option<Millis>) -> TaskResult {
+fn after_error(reason: Reason, in_use: bool, until: Option<Instant>) -> TaskResult {
     let error = Some(PassingError { reason: reason.clone(), since: START, in_use, remedy: None, until });
     let callback_context = Some(CallbackContext { error, ..CallbackContext::default() });
     TaskResult { reason: Some(reason), callback_context, ..TaskResult::default() }
@@ -37,13 +37,13 @@ fn after_error(reason: Reason, in_use: bool, until: Option<Millis>) -> TaskResul
 #[test]
 fn a_wait_ends_with_the_limit_of_its_error_or_else_with_the_timeout() {
     for (result, awaited, minutes) in [
-        (after_error(Reason::aws("DependencyViolation"), true, Some(START + 10 * MINUTE)), Awaited::EndOfUse, 10),
-        (after_error(Reason::aws("DependencyViolation"), true, Some(START + 99 * MINUTE)), Awaited::EndOfUse, 30),
-        (after_error(Code::NotReleased.into(), false, Some(START + 5 * MINUTE)), Awaited::Release, 5),
+        (after_error(Reason::aws("DependencyViolation"), true, Some(START + Duration::from_mins(10))), Awaited::EndOfUse, 10),
+        (after_error(Reason::aws("DependencyViolation"), true, Some(START + Duration::from_mins(99))), Awaited::EndOfUse, 30),
+        (after_error(Code::NotReleased.into(), false, Some(START + Duration::from_mins(5))), Awaited::Release, 5),
         (after_error(Reason::aws("InternalError"), false, None), Awaited::EndOfError, 30),
         (TaskResult::default(), Awaited::Delete, 30),
     ] {
-        let expected = ResourceWait { awaited, until: Some(START + minutes * MINUTE) };
+        let expected = ResourceWait { awaited, until: Some(START + Duration::from_mins(minutes)) };
         assert_eq!(wait_after("AWS::SQS::Queue", result), (Some(expected), Some("why".to_owned())));
     }
     assert_eq!(
@@ -57,7 +57,7 @@ fn a_throttled_check_has_its_reason_and_its_end() {
     let unknown = Preflight::Unknown { reason: Reason::aws("ThrottlingException"), message: "Rate exceeded".into() };
     let found =
         wait_after("AWS::DynamoDB::Table", TaskResult { outcome: TaskOutcome::Checked(unknown), ..TaskResult::default() });
-    let expected = ResourceWait { awaited: Awaited::Check, until: Some(START + 15 * MINUTE) };
+    let expected = ResourceWait { awaited: Awaited::Check, until: Some(START + Duration::from_mins(15)) };
     assert_eq!(found, (Some(expected), Some("Rate exceeded".to_owned())));
 }
 
@@ -69,8 +69,9 @@ fn the_interfaces_of_a_deleted_function_count_until_their_twenty_minutes_are_ove
     let function = record.resources.get_mut("S/Fn").unwrap();
     (function.foreseen.leaves_interfaces, function.status, function.delete.started_at) = (true, Status::Deleted, START);
     let rest = graph(json!([subnet]));
-    let minutes_left =
-        |after: Millis| RunProgress::from_record(&record, Some(&rest), START + after * MINUTE).left_ms.unwrap() / MINUTE;
+    let minutes_left = |after: u64| {
+        RunProgress::from_record(&record, Some(&rest), START + Duration::from_mins(after)).time_left.unwrap().as_secs() / 60
+    };
     assert_eq!([0, 15, 25].map(minutes_left), [20, 5, 0]);
 }
 

@@ -1,7 +1,7 @@
 //! What a running teardown or sweep waits for.
 
 use ebb_model::request::label;
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Awaited, ResourceProgress, ResourceWait};
@@ -12,7 +12,7 @@ use crate::list::HeldLock;
 #[serde(tag = "for", rename_all = "camelCase")]
 pub enum Wait {
     /// Another owner holds the lock of `stack`, which can be a nested one. At `until`, the teardown gives up.
-    Lock { stack: String, lock: HeldLock, until: Millis },
+    Lock { stack: String, lock: HeldLock, until: Instant },
     /// The parameter `Paused` is true.
     Pause,
 }
@@ -20,7 +20,7 @@ pub enum Wait {
 impl Wait {
     /// Says for people what the teardown waits for. `when` writes a time.
     /// The words stay the same while the wait does, so that they are printed once.
-    pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
+    pub fn in_words(&self, when: &dyn Fn(Instant) -> String) -> String {
         let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = self else {
             return "Waiting because Ebb is paused, until someone sets its parameter Paused to false".to_owned();
         };
@@ -36,7 +36,7 @@ impl Wait {
 
 impl ResourceProgress {
     /// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
-    pub fn wait_in_words(&self, stack: &str, when: &dyn Fn(Millis) -> String) -> Option<String> {
+    pub fn wait_in_words(&self, stack: &str, when: &dyn Fn(Instant) -> String) -> Option<String> {
         let (wait, name) = (self.wait?, label::logical_id(stack, &self.id));
         let what = match wait.awaited {
             Awaited::EndOfUse => format!("{name} cannot be deleted yet"),
@@ -56,7 +56,7 @@ impl ResourceProgress {
 
 impl ResourceWait {
     /// Says until when Ebb waits, in words that complete "Ebb waits". `when` writes a time.
-    pub fn end_in_words(self, when: &dyn Fn(Millis) -> String) -> String {
+    pub fn end_in_words(self, when: &dyn Fn(Instant) -> String) -> String {
         match self.until {
             Some(until) => format!("at most until {}", when(until)),
             None => "until it has deleted the rest".to_owned(),
@@ -85,7 +85,7 @@ pub struct ChosenBySweep {
     /// The number of its location in the request.
     pub location: usize,
     /// The earlier time for which another sweep has announced it.
-    pub earlier: Option<Millis>,
+    pub earlier: Option<Instant>,
     /// During a notice: a few words that say why the sweep will not delete it after all.
     pub spared: Option<String>,
 }

@@ -4,7 +4,7 @@ mod stamp;
 
 use std::ops::Range;
 
-use ebb_model::{Millis, Request, Result, RunResult, text};
+use ebb_model::{Instant, Request, Result, RunResult, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 pub use stamp::Stamp;
@@ -51,7 +51,7 @@ pub struct Definition {
     pub waits_first: bool,
     /// For a schedule that exists: no start is before this time, and a rate counts from it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub first: Option<Millis>,
+    pub first: Option<Instant>,
 }
 
 /// Why a sweep with a notice is refused if the app has no topic.
@@ -117,7 +117,7 @@ pub struct ListedSchedule {
     pub enabled: bool,
     pub starts: Starts,
     /// `None` if it does not start again.
-    pub next_start: Option<Millis>,
+    pub next_start: Option<Instant>,
     /// Why its next start will be refused.
     pub problem: Option<String>,
     pub settings: Settings,
@@ -142,7 +142,7 @@ pub struct RunningSweep {
     pub name: String,
     pub execution: String,
     /// The end of its notice, while it waits.
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
     /// Such a sweep obeys a change of its schedule.
     pub has_notice: bool,
     /// What it still does, and the command that stops it, for a client that has no words of its own.
@@ -151,7 +151,7 @@ pub struct RunningSweep {
 
 impl RunningSweep {
     /// Says for people what the sweep still deletes. `when` writes a time.
-    pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
+    pub fn in_words(&self, when: &dyn Fn(Instant) -> String) -> String {
         let name = text::display(&self.name);
         let unless = "but nothing while its schedule is disabled, removed or changed";
         match self.until {
@@ -167,7 +167,7 @@ impl RunningSweep {
 #[serde(rename_all = "camelCase")]
 pub struct Preview {
     pub starts: Starts,
-    pub next_start: Millis,
+    pub next_start: Instant,
     pub deletes: Vec<ChosenStack>,
     /// Why the start would be refused, and which accounts or stacks need attention.
     pub warnings: Vec<String>,
@@ -189,8 +189,8 @@ pub struct ChosenStack {
     pub stack: String,
     pub region: String,
     pub owner: Option<String>,
-    pub deployed_at: Option<Millis>,
-    pub last_push_at: Option<Millis>,
+    pub deployed_at: Option<Instant>,
+    pub last_push_at: Option<Instant>,
     /// The first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,

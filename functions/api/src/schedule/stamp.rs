@@ -3,7 +3,7 @@
 //!
 //! The CDK construct adds them, too, and `ebb schedule show` hides them. CloudFormation cannot add them to `ScheduleInput`.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::request::input::COMMENT;
 use ebb_model::time::date::end_of;
 use serde_json::Value;
@@ -14,7 +14,7 @@ const KEYWORDS: &str = "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-ti
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stamp {
     pub schedule: String,
-    pub scheduled_at: Millis,
+    pub scheduled_at: Instant,
 }
 
 impl Stamp {
@@ -87,7 +87,10 @@ mod tests {
             let started = stored
                 .replace("<aws.scheduler.schedule-arn>", "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/tidy")
                 .replace("<aws.scheduler.scheduled-time>", "2026-12-17T13:31:00Z");
-            assert_eq!(Stamp::read(&started), Some(Stamp { schedule: "tidy".into(), scheduled_at: 1_797_514_260_000 }));
+            assert_eq!(
+                Stamp::read(&started),
+                Some(Stamp { schedule: "tidy".into(), scheduled_at: Instant::from_millis(1_797_514_260_000) })
+            );
             assert_eq!((Stamp::read(&stored), Stamp::read(&given.to_string())), (None, None));
             let mut shown = serde_json::from_str(&stored).unwrap();
             Stamp::remove_from(&mut shown);

@@ -4,7 +4,7 @@ use ebb_api::previews::{Previews, Wanted};
 use ebb_api::query::{Place, Question};
 use ebb_engine::previews::Preview;
 use ebb_engine::previews::records::Records;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::pull_request::Patterns;
 use ebb_model::text::count;
 use ebb_model::time::words::ago;
@@ -50,7 +50,7 @@ fn fitting(pattern: &str, previews: &[Preview]) -> usize {
 }
 
 /// Says when a run for all previews has last reported with one of these patterns. Without a `repository`, any counts.
-fn workflow(all: &[Records], patterns: &[String], repository: Option<&str>, now: Millis) -> (Health, String) {
+fn workflow(all: &[Records], patterns: &[String], repository: Option<&str>, now: Instant) -> (Health, String) {
     let mut nights = Vec::new();
     for records in all.iter().filter(|records| repository.is_none_or(|name| name.eq_ignore_ascii_case(&records.repository.name)))
     {
@@ -111,14 +111,14 @@ pub(super) async fn check_provider(app: &App, findings: &mut Findings<'_>) {
 #[cfg(test)]
 mod tests {
     use ebb_model::pull_request::Repository;
-    use ebb_model::time::duration::DAY;
+    use ebb_model::time::days;
 
     use super::*;
 
     #[test]
     fn only_a_recent_night_of_the_repository_with_one_of_the_patterns_counts() {
         let patterns = ["Shop-pr-{number}-*".to_owned()];
-        for (name, scope, days, repository, expected, words) in [
+        for (name, scope, days_ago, repository, expected, words) in [
             ("Acme/Shop", "Shop-pr-{number} Shop-pr-{number}-*", 1, Some("acme/shop"), Health::Ok, "has last reported"),
             ("acme/shop", "Shop-pr-{number}-* in us-east-1", 1, None, Health::Ok, "has last reported"),
             ("acme/shop", "Shop-pr-{number}-*", 4, Some("acme/shop"), Health::Warning, "disabled or fails"),
@@ -126,8 +126,8 @@ mod tests {
             ("acme/shop", "Admin-pr-{number}-*", 1, Some("acme/shop"), Health::Warning, "has reported yet"),
         ] {
             let mut records = Records::new(Repository { id: 1, name: name.to_owned() });
-            records.nights.insert(scope.to_owned(), (10 - days) * DAY);
-            let (health, message) = workflow(&[records], &patterns, repository, 10 * DAY);
+            records.nights.insert(scope.to_owned(), Instant::EPOCH + days(10 - days_ago));
+            let (health, message) = workflow(&[records], &patterns, repository, Instant::EPOCH + days(10));
             assert!(health == expected && message.contains(words), "{name} {scope}: {message}");
         }
     }

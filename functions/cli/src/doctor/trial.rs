@@ -2,12 +2,13 @@
 //! then, it deletes itself. Every name has a random part, so it touches nothing that it has not made.
 
 use std::cell::Cell;
+use std::time::Duration;
 
 use aws_config::SdkConfig;
 use ebb_engine::RunOutput;
 use ebb_engine::guardrails::with_allowed;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, Request, RunResult, StackKey};
+use ebb_model::{Request, RunResult, StackKey};
 use ebb_render::command::Ebb;
 use futures::FutureExt;
 use serde_json::{Map, json};
@@ -22,7 +23,7 @@ use crate::teardown::route::{Route, Wait};
 use crate::{aws, clock};
 
 /// A service can still show what it has deleted, SQS for a minute.
-const DISAPPEARS: Millis = 75_000;
+const DISAPPEARS: Duration = Duration::from_secs(75);
 const CHECK: &str = "teardown";
 
 /// Makes a test stack, lets Ebb tear it down, and adds the findings. After Ctrl-C, it cleans up before it fails.

@@ -5,12 +5,14 @@ mod show;
 #[cfg(test)]
 mod tests;
 
+use std::time::Duration;
+
 use ebb_api::history::{History, HistoryFilter, LATEST_RUNS};
 use ebb_api::list::search::StackSearch;
 use ebb_api::query::Question;
 use ebb_model::aws::Defaults;
 use ebb_model::id::execution::is_run_id;
-use ebb_model::{Millis, RunResult, account_of_role};
+use ebb_model::{Instant, RunResult, account_of_role};
 use ebb_render::command::Ebb;
 
 use crate::app::App;
@@ -31,7 +33,7 @@ pub(crate) struct HistoryArgs {
     name: Option<String>,
     /// All runs that have ended in this time, such as 1d or 12h [default: the latest 25]
     #[arg(long, value_name = "TIME", value_parser = times::long)]
-    since: Option<Millis>,
+    since: Option<Duration>,
     /// Only runs that have failed, were refused or were stopped
     #[arg(long)]
     failed: bool,
@@ -80,7 +82,7 @@ async fn filter(args: &HistoryArgs, app: &App) -> Result<HistoryFilter> {
     place.check()?;
     let role = place.target.as_ref().map(|target| account_of_role(&target.role_arn));
     let filter = HistoryFilter {
-        since: args.since.map_or(0, |period| clock::now().saturating_sub(period)),
+        since: args.since.map_or(Instant::EPOCH, |period| clock::now() - period),
         most: args.since.is_none().then_some(LATEST_RUNS),
         name: args.name.clone(),
         run_id: None,

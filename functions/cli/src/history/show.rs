@@ -1,14 +1,15 @@
 //! Prints the history: a line for each run, then the causes of the failures that need attention.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_api::history::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_api::outcome::Outcome;
 use ebb_api::tone;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::text::count;
-use ebb_model::time::duration::{DAY, HOUR};
-use ebb_model::{Millis, RequestOption, RunResult, text};
+use ebb_model::time::days;
+use ebb_model::{RequestOption, RunResult, text};
 use ebb_render::advice::requests::for_others;
 use ebb_render::advice::sweep::Commands;
 use ebb_render::advice::{Occasion, advise, with_retained};
@@ -25,7 +26,7 @@ use crate::table::{ColumnKind, Status, Table};
 use crate::{advice, clock, schedule};
 
 /// Step Functions stores an execution so many days after its end.
-const STORED_DAYS: Millis = 90;
+const STORED_DAYS: u64 = 90;
 /// So many columns have room for every fact of a run.
 const WIDE_TERMINAL: usize = 120;
 
@@ -45,11 +46,11 @@ pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: 
     show_calls(runs, ebb, screen);
     if let Some(until) = shown.more_until {
         // Twice as far, and at least a week.
-        let days = (2 * clock::since(until) / DAY).clamp(7, STORED_DAYS);
+        let days = (2 * clock::since(until).as_secs() / days(1).as_secs()).clamp(7, STORED_DAYS);
         screen.line("");
         let until = clock::when(until.min(clock::now()));
         screen.text("", format!("Runs that ended {until} or before can be missing. For more, add --since {days}d."));
-    } else if filter.most.is_none() && clock::since(filter.since) > (STORED_DAYS + 1) * DAY {
+    } else if filter.most.is_none() && clock::since(filter.since) > days(STORED_DAYS + 1) {
         screen.text("", format!("Step Functions stores only the runs of the last {STORED_DAYS} days."));
     }
 }
@@ -60,7 +61,7 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     let what = if filter.failed { "failed" } else { "run" };
     let when = match (shown.more_until, filter.since) {
         (Some(_), _) => "as far as the command has looked back".to_owned(),
-        (None, since) if clock::since(since) > STORED_DAYS * DAY => format!("in the last {STORED_DAYS} days"),
+        (None, since) if clock::since(since) > days(STORED_DAYS) => format!("in the last {STORED_DAYS} days"),
         (None, since) => format!("since {}", clock::when(since)),
     };
     let is_narrow =
@@ -125,7 +126,7 @@ fn result(run: &HistoryRun, screen: &Screen) -> Status {
 
 /// Says when the run's notice ends, or else since when it runs.
 fn running(run: &HistoryRun) -> String {
-    match run.started_at + run.notice_hours * HOUR {
+    match run.started_at + Duration::from_hours(run.notice_hours) {
         until if run.notice_hours > 0 && !run.dry_run && until > clock::now() => {
             format!("its notice ends {}", clock::when(until))
         }

@@ -1,14 +1,16 @@
+use std::time::Duration;
+
 use ebb_api::history::{HistoryRun, Shown};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+use crate::testing::{ACCOUNT, NOW, REGION, global, on_terminals, owner, preview};
 
 fn teardown(n: usize, more: Value) -> HistoryRun {
     let mut run = json!({
         "kind": "teardown", "runId": format!("20261216T220000000Z-1a2b3c4{n}"), "execution": "e", "stack": preview(n), "region": REGION,
         "accounts": [ACCOUNT], "owner": owner(n), "startedBy": {"is": "sweep", "sweepId": "s", "name": "previews"},
-        "startedAt": NOW - 16 * HOUR, "endedAt": NOW - 15 * HOUR - n as u64 * 60_000, "result": "Deleted", "summary": "deleted",
+        "startedAt": NOW - Duration::from_hours(16), "endedAt": NOW - Duration::from_hours(15) - Duration::from_mins(n as u64), "result": "Deleted", "summary": "deleted",
         "request": {"stack": preview(n)},
     });
     more.as_object().unwrap().iter().for_each(|(name, value)| run[name] = value.clone());
@@ -71,7 +73,8 @@ fn verbose_has_the_long_name_of_a_resource() {
 
 #[test]
 fn a_run_takes_one_line_of_100_columns_also_among_two_regions_and_accounts() {
-    let elsewhere = teardown(0, json!({"region": "ap-southeast-2", "accounts": ["210987654321"], "endedAt": NOW - HOUR}));
+    let elsewhere =
+        teardown(0, json!({"region": "ap-southeast-2", "accounts": ["210987654321"], "endedAt": NOW - Duration::from_hours(1)}));
     let shown = Shown { runs: vec![elsewhere, denied(1)], more_until: None };
     let text = Screen::record(100, |screen| show::history(&shown, &HistoryFilter::default(), &advice::ebb(&global()), screen));
     let row = text.lines().find(|line| line.starts_with(&preview(1))).unwrap();

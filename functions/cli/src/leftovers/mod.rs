@@ -10,6 +10,7 @@ mod ways_back;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_api::leftovers::filter::LeftoverFilter;
 use ebb_api::list::search::StackSearch;
@@ -20,7 +21,7 @@ use ebb_model::request::OnlyLeftovers;
 use ebb_model::request::json::set;
 use ebb_model::text::count;
 use ebb_model::text::nearest::nearest;
-use ebb_model::{Millis, StackRef, is_stack_name, text};
+use ebb_model::{StackRef, is_stack_name, text};
 use ebb_render::command::{Ebb, Verb};
 use serde_json::json;
 
@@ -61,7 +62,7 @@ const NOT_FOR_LEFTOVERS: [&str; 4] = ["only_leftovers", "goes_with", "skip_final
 pub(crate) struct DeleteArgs {
     /// Only those that were left longer ago: 36h, 14d, 2w
     #[arg(long, value_name = "TIME", value_parser = times::long, conflicts_with = "only_leftovers")]
-    older_than: Option<Millis>,
+    older_than: Option<Duration>,
     /// Show the plan, and change nothing
     #[arg(long, conflicts_with = "no_wait")]
     pub(crate) dry_run: bool,
@@ -74,7 +75,7 @@ pub(crate) struct DeleteArgs {
 struct Filter {
     /// Only those that were left longer ago: 36h, 14d, 2w
     #[arg(long, value_name = "TIME", value_parser = times::long)]
-    older_than: Option<Millis>,
+    older_than: Option<Duration>,
     /// Only entries of this kind
     #[arg(long, value_enum)]
     kind: Vec<KindFlag>,
@@ -120,7 +121,7 @@ impl DeleteArgs {
     /// Returns the arguments of the equivalent `ebb destroy --only-leftovers`, with `--older-than` as its time.
     pub(crate) fn as_destroy(&self) -> DestroyArgs {
         let mut destroy = self.destroy.clone();
-        let before = self.older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
+        let before = self.older_than.map(|age| OnlyLeftovers::Before(clock::now() - age));
         let only = &mut destroy.flags.options.only_leftovers;
         *only = before.or(*only).or(Some(OnlyLeftovers::All));
         destroy
@@ -156,7 +157,7 @@ fn dismissed(answers: &Answers<Leftovers>) -> usize {
 async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, dates: Dates, app: &App) -> Result<Answers<Leftovers>> {
     let filter = LeftoverFilter {
         stacks: pattern.cloned(),
-        left_until: flags.older_than.map(|age| clock::now().saturating_sub(age)),
+        left_until: flags.older_than.map(|age| clock::now() - age),
         kinds: flags.kind.iter().map(|flag| flag.kind()).collect(),
         names: names.to_vec(),
     };

@@ -186,17 +186,19 @@ fn details(entry: &Entry, screen: &Screen) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::testing::{HOUR, NOW, REGION, on_terminals, preview};
+    use crate::testing::{NOW, REGION, on_terminals, preview};
 
     fn left(n: usize, kind: &str, resource_type: &str, path: &str, next: &Value) -> Leftover {
         let (stack, id) = (preview(n), path.replace('/', "") + "0BB4C52B");
         let entry = json!({
             "stack": stack, "region": REGION, "kind": kind, "id": format!("{stack}/{id}"), "type": resource_type, "next": next,
             "physicalId": format!("{stack}-{id}"), "constructPath": format!("{stack}/{path}/Resource"), "owner": "ana@example.com",
-            "why": "retained by its DeletionPolicy", "leftAt": NOW - 100 * HOUR, "runId": "1", "unverified": kind == "logGroup",
+            "why": "retained by its DeletionPolicy", "leftAt": NOW - Duration::from_hours(100), "runId": "1", "unverified": kind == "logGroup",
         });
         serde_json::from_value(entry).unwrap()
     }
@@ -209,7 +211,7 @@ mod tests {
 
     #[test]
     fn several_stacks_have_a_row_each_one_stack_has_its_entries_and_data_is_first() {
-        let next = json!({"is": "scheduled", "schedule": "tidy", "at": NOW + 8 * HOUR + 29 * 60_000});
+        let next = json!({"is": "scheduled", "schedule": "tidy", "at": NOW + Duration::from_hours(8) + Duration::from_mins(29)});
         let all = [
             left(0, "logGroup", "AWS::Logs::LogGroup", "Worker", &next),
             left(1, "retained", "AWS::Logs::LogGroup", "Audit", &next),
@@ -229,7 +231,7 @@ mod tests {
 
     #[test]
     fn seven_leftovers_of_two_stacks() {
-        let at = |hours: u64| json!({"is": "scheduled", "schedule": "tidy", "at": NOW + hours * HOUR + 29 * 60_000});
+        let at = |hours: u64| json!({"is": "scheduled", "schedule": "tidy", "at": NOW + Duration::from_hours(hours) + Duration::from_mins(29)});
         let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
         let needed = json!({"is": "needed", "schedule": "tidy", "why": "Reporting uses it"});
         let all = [

@@ -1,14 +1,15 @@
 //! Below the leftovers of a stack or a preview: how to rescue its keys, to restore it, and to free its names.
 
 use std::cmp::Reverse;
+use std::time::Duration;
 
 use ebb_api::query::{Leftover, Leftovers};
 use ebb_engine::restore::ways_back::Comeback;
 use ebb_engine::stored::list::Kind;
+use ebb_model::account_of_role;
 use ebb_model::text::count;
-use ebb_model::time::duration::DAY;
+use ebb_model::time::days;
 use ebb_model::time::words::in_utc;
-use ebb_model::{Millis, account_of_role};
 use ebb_render::command::Ebb;
 use ebb_render::restore::ways_back::all_ways_back_in_words;
 use ebb_render::view::ProblemGroup;
@@ -17,7 +18,7 @@ use crate::accounts::OfPlace;
 use crate::screen::{Screen, Tone};
 
 /// An entry of an earlier release does not say how long its key waits.
-const SHORTEST_WAIT: Millis = 7 * DAY;
+const SHORTEST_WAIT: Duration = days(7);
 
 /// Puts the ways back of an answer into words and commands. `pattern` can also be the name of one stack.
 pub(super) fn in_words(found: &OfPlace<Leftovers>, pattern: &str, ebb: &Ebb) -> Vec<ProblemGroup> {

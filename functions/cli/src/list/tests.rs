@@ -1,12 +1,14 @@
+use std::time::Duration;
+
 use serde_json::Value;
 
 use super::*;
-use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+use crate::testing::{ACCOUNT, NOW, REGION, global, on_terminals, owner, preview};
 
 fn stack(n: usize, more: Value) -> ListedStack {
     let mut stack = json!({
-        "stack": preview(n), "region": REGION, "owner": owner(n), "resources": 4 + n, "lastModified": NOW - (30 + 9 * n as u64) * HOUR,
-        "status": [], "next": {"is": "scheduled", "schedule": "previews", "at": NOW + 8 * HOUR + 29 * 60_000},
+        "stack": preview(n), "region": REGION, "owner": owner(n), "resources": 4 + n, "lastModified": NOW - Duration::from_hours(30 + 9 * n as u64),
+        "status": [], "next": {"is": "scheduled", "schedule": "previews", "at": NOW + Duration::from_hours(8) + Duration::from_mins(29)},
     });
     more.as_object().unwrap().iter().for_each(|(name, value)| stack[name] = value.clone());
     serde_json::from_value(stack).unwrap()
@@ -32,14 +34,18 @@ fn refused(n: usize) -> ListedStack {
             {"effect": "To delete them too, with their data", "input": input("deleteData")},
         ],
     });
-    stack(n, json!({"lastTeardown": {"execution": "e", "endedAt": NOW - n as u64 * HOUR, "hasBegun": false, "output": output}}))
+    stack(
+        n,
+        json!({"lastTeardown": {"execution": "e", "endedAt": NOW - Duration::from_hours(n as u64), "hasBegun": false, "output": output}}),
+    )
 }
 
 #[test]
 fn the_morning_after_a_sweep() {
     let kept = json!({"version": 1, "until": 1_798_156_800_000_u64, "who": "Ana", "why": "load test", "at": NOW});
     let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
-    let later = json!({"is": "scheduled", "schedule": "previews", "at": NOW + 200 * HOUR + 29 * 60_000});
+    let later =
+        json!({"is": "scheduled", "schedule": "previews", "at": NOW + Duration::from_hours(200) + Duration::from_mins(29)});
     let mut stacks = vec![refused(0), refused(1)];
     stacks.extend((2..6).map(|n| stack(n, json!({}))));
     stacks.push(stack(6, json!({"status": [{"is": "kept", "kept": kept}], "next": later})));
@@ -113,7 +119,8 @@ fn a_refused_stack_has_the_advice_that_no_command_follows() {
 
 #[test]
 fn the_columns_line_up_with_the_names_of_ordinary_previews() {
-    let later = json!({"is": "scheduled", "schedule": "previews", "at": NOW + 200 * HOUR + 29 * 60_000});
+    let later =
+        json!({"is": "scheduled", "schedule": "previews", "at": NOW + Duration::from_hours(200) + Duration::from_mins(29)});
     let names = ["Preview-PR-1201-search-reindex", "Preview-PR-1207-invoice-exports", "Staging"];
     let text = shown(&Vec::from_iter((0..3).map(|n| stack(n, json!({"stack": names[n], "next": later})))));
     let narrow = text.split(" 100 columns ").next().unwrap();
@@ -138,7 +145,7 @@ fn a_keep_under_another_name_is_named_in_place_of_a_release() {
 #[test]
 fn a_stop_after_the_last_delete_has_left_only_the_state() {
     let output = json!({"result": "Interrupted", "exitCode": 1, "message": "stopped", "counts": {"deleted": 3}});
-    let last = json!({"execution": "e", "endedAt": NOW - HOUR, "hasBegun": true, "output": output});
+    let last = json!({"execution": "e", "endedAt": NOW - Duration::from_hours(1), "hasBegun": true, "output": output});
     let shown = shown(&[stack(0, json!({"status": [{"is": "deletedInPart"}], "lastTeardown": last}))]);
     assert!(shown.contains("nly its state is left") && !shown.contains("not known"), "{shown}");
 }

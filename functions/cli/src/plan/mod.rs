@@ -8,6 +8,8 @@ mod stack;
 mod tests;
 mod types;
 
+use std::time::Duration;
+
 use ebb_api::outcome::Outcome;
 use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_model::cause::warning::WarningKind;
@@ -165,7 +167,7 @@ fn print_ending(plans: &[StackPlan], detail: Detail, seconds: Option<u64>, scree
         && let Some(seconds) = seconds
     {
         let about = if seconds < 10 { "" } else { "about " };
-        totals += &format!(", {about}{}", roughly(seconds * 1000));
+        totals += &format!(", {about}{}", roughly(Duration::from_secs(seconds)));
     }
     let hint = if screen.is_verbose { "Nothing was changed so far." } else { "--verbose lists all." };
     screen.gap();

@@ -1,14 +1,14 @@
 //! The flags of `ebb previews`, and what the command makes of them before it calls anyone.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::query::Installation;
 use ebb_engine::previews::next::{Mode, Orders};
 use ebb_github::{DEFAULT_API_URL, GitHub, Settings};
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
-use ebb_model::time::duration::SECOND;
-use ebb_model::{Millis, Options, text};
+use ebb_model::{Instant, Options, text};
 
 use crate::args::StackFlags;
 use crate::clock::RealClock;
@@ -41,7 +41,7 @@ pub(super) struct Which {
     pub(super) number: Option<u64>,
     /// How long a preview stays whole after a close without a merge: 0, 90min, 3d
     #[arg(long, value_name = "TIME", default_value = "24h", value_parser = grace)]
-    pub(super) grace: Millis,
+    pub(super) grace: Duration,
     /// The repository on GitHub, by default GITHUB_REPOSITORY. For the stacks of the parameter Previews, it is always the parameter
     /// Repository. The command also reads GITHUB_TOKEN and GITHUB_API_URL
     #[arg(long, value_name = "OWNER/NAME", env = "GITHUB_REPOSITORY", hide_env = true)]
@@ -84,8 +84,8 @@ pub(super) struct DeleteArgs {
     pub(super) lock_wait: u64,
 }
 
-fn grace(text: &str) -> Result<Millis, String> {
-    if text.trim() == "0" { Ok(0) } else { times::long(text) }
+fn grace(text: &str) -> Result<Duration, String> {
+    if text.trim() == "0" { Ok(Duration::ZERO) } else { times::long(text) }
 }
 
 /// Returns the patterns of the parameter `Previews`, for a command that has none.
@@ -145,7 +145,7 @@ impl DeleteArgs {
             if_exists: self.if_exists,
             deletes_everything: self.delete_everything,
             removes_protection: self.remove_protection,
-            lock_wait: self.lock_wait * SECOND,
+            lock_wait: Duration::from_secs(self.lock_wait),
             ..Orders::default()
         }
     }
@@ -174,7 +174,10 @@ impl DeleteArgs {
     /// Returns every option that a teardown of this run can have, for the parameter `DenyOptions`.
     pub(super) fn implied_options(&self) -> Options {
         match self.delete_everything {
-            true => Options { made_within: Some(MadeWithin { from: 0, until: 0 }), ..self.options_for_leftovers() },
+            true => Options {
+                made_within: Some(MadeWithin { from: Instant::EPOCH, until: Instant::EPOCH }),
+                ..self.options_for_leftovers()
+            },
             false => self.options(),
         }
     }

@@ -7,7 +7,7 @@ use ebb_api::query::Question;
 use ebb_engine::previews::records::{Records, open_elsewhere};
 use ebb_engine::previews::{Judgement, Preview, Terms, has_later_pushes, judge};
 use ebb_github::NoAnswer;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::pull_request::PullRequest;
 use ebb_model::request::MadeWithin;
 use futures::{StreamExt, stream};
@@ -40,7 +40,7 @@ pub(super) struct Case {
 #[derive(Clone)]
 pub(super) struct Answer {
     pub(super) pull: PullRequest,
-    pub(super) asked_at: Millis,
+    pub(super) asked_at: Instant,
 }
 
 impl Case {
@@ -53,7 +53,7 @@ impl Case {
         Some(judge(&self.preview, &self.known()?.pull, &Terms { now: clock::now(), ..self.terms.clone() }))
     }
 
-    pub(super) fn grace_until(&self) -> Option<Millis> {
+    pub(super) fn grace_until(&self) -> Option<Instant> {
         ebb_engine::previews::grace_until(&self.preview, &self.known()?.pull, &self.terms).filter(|until| *until > clock::now())
     }
 

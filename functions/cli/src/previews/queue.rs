@@ -2,6 +2,7 @@
 //! the parameter `SweepConcurrency` leaves.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::previews::{Wanted, WithLeftovers};
 use ebb_engine::previews::next::{Next, Orders};
@@ -107,7 +108,7 @@ impl Job<'_> {
 
     async fn wait(&self, work: Work) -> Back {
         let _busy = self.screen.busy(format!("Waiting for a lock in the preview of pull request {}", work.number()));
-        clock::sleep((clock::since(work.progress.began) / 2).clamp(1_000, ASK_EVERY)).await;
+        clock::sleep((clock::since(work.progress.began) / 2).clamp(Duration::from_secs(1), ASK_EVERY)).await;
         self.see_again(vec![work]).await
     }
 }

@@ -2,14 +2,14 @@
 //! them before each stack.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, JudgedStack, sweep_name};
 use ebb_engine::previews::progress::Step;
 use ebb_engine::sweep::Select;
 use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::request::json::set;
-use ebb_model::time::duration::SECOND;
-use ebb_model::{Millis, Request, StackRef, text};
+use ebb_model::{Instant, Request, StackRef, text};
 use ebb_render::advice::sweep::Commands;
 use ebb_render::previews::Swept;
 use futures::{StreamExt, stream};
@@ -25,7 +25,7 @@ use crate::error::{Error, Result};
 use crate::executions::Execution;
 use crate::screen::GoesOn;
 
-pub(super) const ASK_EVERY: Millis = 30 * SECOND;
+pub(super) const ASK_EVERY: Duration = Duration::from_secs(30);
 
 impl Job<'_> {
     /// Returns the dry run that binds the preview's sweep, if a person has agreed to one.
@@ -68,7 +68,8 @@ impl Job<'_> {
         let what = "the teardowns that have begun continue in AWS. After two minutes, no other one begins".to_owned();
         self.screen.goes_on_for(execution.name(), self.is_real().then(|| GoesOn { what, ..execution.goes_on(self.app) }));
         execution.start(self.app).await?;
-        let mut asked_at = works.iter().filter_map(|work| work.case.known()).map(|known| known.asked_at).min().unwrap_or(0);
+        let mut asked_at =
+            works.iter().filter_map(|work| work.case.known()).map(|known| known.asked_at).min().unwrap_or(Instant::EPOCH);
         let ask_again = async || {
             clock::sleep(ASK_EVERY.saturating_sub(clock::since(asked_at))).await;
             asked_at = clock::now();

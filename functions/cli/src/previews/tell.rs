@@ -1,14 +1,14 @@
 //! Tells Ebb what GitHub has said, and tells the pull request what has become of its preview. A list and a plan tell no one.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_api::previews::{Need, Report, Seen};
 use ebb_api::query::Question;
 use ebb_engine::previews::records::{Attention, Records};
 use ebb_github::NoAnswer;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::pull_request::{PullRequest, Repository};
-use ebb_model::time::duration::HOUR;
 use ebb_render::previews::{Outcome, Row, Verdict, comment, stack_in_words};
 use serde_json::json;
 
@@ -18,7 +18,7 @@ use crate::clock;
 use crate::error::{Error, Result};
 
 /// A failure that is older than this is from an earlier night, and not from a close that is still running.
-const EARLIER_RUN: Millis = 12 * HOUR;
+const EARLIER_RUN: Duration = Duration::from_hours(12);
 
 impl Job<'_> {
     /// Stores all answers before anything is deleted, and that a night has come. The records of previews that are gone go with them.
@@ -128,7 +128,7 @@ impl Job<'_> {
     }
 }
 
-fn seen(pull: &PullRequest, asked_at: Millis) -> Seen {
+fn seen(pull: &PullRequest, asked_at: Instant) -> Seen {
     Seen {
         number: pull.number,
         stacks: BTreeSet::new(),

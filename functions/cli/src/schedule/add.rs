@@ -150,7 +150,7 @@ async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option
     let mode = if minutes.is_some() { FlexibleTimeWindowMode::Flexible } else { FlexibleTimeWindowMode::Off };
     let window = FlexibleTimeWindow::builder().mode(mode).set_maximum_window_in_minutes(minutes).build();
     // Without a start date, a rate would delete at once.
-    let first = if definition.expression.starts_with("rate(") { i64::try_from(preview.next_start / 1000).ok() } else { None };
+    let first = if definition.expression.starts_with("rate(") { i64::try_from(preview.next_start.as_secs()).ok() } else { None };
     // An update replaces every member, and Scheduler enables a schedule that says no state.
     let state = if old.is_none_or(|old| old.enabled) { ScheduleState::Enabled } else { ScheduleState::Disabled };
     // Both calls take the same members, but share no type.

@@ -160,7 +160,7 @@ fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
         .column(ColumnKind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
         .column(ColumnKind::Owner, "OWNER", |one| one.owner.clone())
         .column(ColumnKind::Extra, "AGE THEN", |one| {
-            one.last_push_at.or(one.deployed_at).map(|at| words::age(preview.next_start.saturating_sub(at)))
+            one.last_push_at.or(one.deployed_at).map(|at| words::age(preview.next_start - at))
         })
         .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
 }

@@ -5,7 +5,7 @@ use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::ScheduleState;
 use ebb_api::query::Question;
 use ebb_api::schedule::{Definition, ListedSchedule, Preview, Starts};
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_render::command::Verb;
 use serde_json::json;
 
@@ -51,7 +51,7 @@ pub(super) async fn to(state: ScheduleState, listed: &ListedSchedule, app: &App,
         screen.line(format!("The schedule {name} is enabled."));
         print_preview(&preview, advice::with_flags, screen);
         again::show_dry_run(&preview, &definition.input, app, screen);
-        (json["nextStart"], json["deletes"]) = (preview.next_start.into(), json!(preview.deletes));
+        (json["nextStart"], json["deletes"]) = (json!(preview.next_start), json!(preview.deletes));
         json["warnings"] = json!(preview.warnings);
     } else {
         update(stored, state, listed.next_start, app).await?;
@@ -69,8 +69,8 @@ pub(super) async fn get(listed: &ListedSchedule, app: &App) -> Result<GetSchedul
     call.send().await.map_err(|error| app.failed("scheduler:GetSchedule", &error))
 }
 
-fn millis(at: &DateTime) -> Option<Millis> {
-    at.to_millis().ok()?.try_into().ok()
+fn instant(at: &DateTime) -> Option<Instant> {
+    at.to_millis().ok()?.try_into().ok().map(Instant::from_millis)
 }
 
 /// Converts what Scheduler has stored into the form in which the installation previews a schedule.
@@ -83,18 +83,18 @@ pub(super) fn definition(stored: &GetScheduleOutput, starts: Starts) -> Definiti
         starts: Some(starts),
         input: stored.target().and_then(|target| target.input()).unwrap_or("{}").to_owned(),
         waits_first: true,
-        first: stored.start_date().or(stored.last_modification_date()).and_then(millis),
+        first: stored.start_date().or(stored.last_modification_date()).and_then(instant),
     }
 }
 
 /// Writes the schedule back with this state. A rate without a future start date gets `next_start` as that. An update replaces
 /// every member, so all are sent again.
-async fn update(stored: GetScheduleOutput, state: ScheduleState, next_start: Option<Millis>, app: &App) -> Result<()> {
+async fn update(stored: GetScheduleOutput, state: ScheduleState, next_start: Option<Instant>, app: &App) -> Result<()> {
     // A rate counts from its start date, and would start at once without one. A date that is over says nothing any more.
     let is_rate = stored.schedule_expression().is_some_and(|expression| expression.starts_with("rate("));
     let next_start =
-        if is_rate { next_start.and_then(|at| i64::try_from(at / 1000).ok()).map(DateTime::from_secs) } else { None };
-    let start_date = stored.start_date.filter(|at| millis(at) > Some(clock::now())).or(next_start);
+        if is_rate { next_start.and_then(|at| i64::try_from(at.as_secs()).ok()).map(DateTime::from_secs) } else { None };
+    let start_date = stored.start_date.filter(|at| instant(at) > Some(clock::now())).or(next_start);
     let call = aws_sdk_scheduler::Client::new(&app.config)
         .update_schedule()
         .state(state)

@@ -3,7 +3,7 @@
 use ebb_api::progress::waits::ChosenBySweep;
 use ebb_engine::sweep::by_age::how_to_stay;
 use ebb_model::text::count;
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 use ebb_render::advice::sweep::{Commands, Which};
 use ebb_render::command::Verb;
 
@@ -17,14 +17,14 @@ use crate::{advice, clock};
 const MAX_NAMES: usize = 5;
 
 /// The wait in one line. `stacks` is empty until the sweep has chosen.
-pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
+pub(super) fn waiting(stacks: &[ChosenBySweep], until: Instant) -> String {
     let names = Vec::from_iter(stacks.iter().filter(|one| one.spared.is_none()).map(|one| text::display(&one.stack)));
     let for_stacks = if names.is_empty() { String::new() } else { format!(", for {}", text::first(&names, MAX_NAMES, ", ")) };
     format!("Waiting until the notice ends {}{for_stacks}", clock::when(until))
 }
 
 /// Prints the announced stacks, the end of the notice, and how to keep a stack or stop the sweep.
-pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
+pub(super) fn show(stacks: &[ChosenBySweep], until: Instant, execution: &Execution, app: &App, screen: &Screen) {
     let part = show::options(&execution.request).scope().before_stack();
     let heading = format!("It announces {part}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
     let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {

@@ -1,6 +1,7 @@
 //! The progress of a sweep or its plan: the choice as soon as it is made, the notice, and each stack when it ends.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
 use ebb_api::outcome::Outcome;
@@ -9,7 +10,7 @@ use ebb_api::query::Question;
 use ebb_engine::sweep::payload::{ReadResultRequest, StackResult};
 use ebb_model::request::SWEEP_DRY_RUN_PREFIX;
 use ebb_model::text::{count, sentence};
-use ebb_model::{Millis, RequestOption, run_id, text};
+use ebb_model::{Instant, RequestOption, run_id, text};
 use futures::future::join_all;
 
 use super::notice;
@@ -23,7 +24,7 @@ use crate::screen::{Live, Screen, Tone};
 /// How many stacks a line names, and how many ends a terminal shows.
 const MAX_NAMES: usize = 5;
 /// How long the choice is delayed for an account that has not made its own.
-const PATIENCE: Millis = 20_000;
+const PATIENCE: Duration = Duration::from_secs(20);
 
 pub(super) struct SweepDisplay<'a> {
     execution: &'a Execution,
@@ -44,7 +45,7 @@ pub(super) struct SweepDisplay<'a> {
 #[derive(Clone)]
 struct Started {
     sweep_id: String,
-    notice_until: Option<Millis>,
+    notice_until: Option<Instant>,
 }
 
 /// An execution that the sweep has started.
@@ -132,7 +133,7 @@ impl<'a> SweepDisplay<'a> {
     async fn read_start(&self) -> Option<Started> {
         let own = executions::describe(self.app, &self.execution.arn).await.ok()??;
         let hours = own.input["noticeHours"].as_u64().filter(|hours| *hours > 0 && !self.is_plan());
-        let notice_until = hours.map(|hours| own.started_at.saturating_add(hours.saturating_mul(3_600_000)));
+        let notice_until = hours.map(|hours| own.started_at + Duration::from_secs(hours.saturating_mul(3_600)));
         Some(Started { sweep_id: run_id(&own.arn, own.started_at), notice_until })
     }
 
@@ -149,7 +150,7 @@ impl<'a> SweepDisplay<'a> {
 
     /// Asks which stacks the sweep has chosen, and shows and stores them. It does nothing while an account may still choose in
     /// time.
-    async fn read_choice(&mut self, has_begun: bool, notice_until: Option<Millis>) {
+    async fn read_choice(&mut self, has_begun: bool, notice_until: Option<Instant>) {
         let question = Question::SweepChoice { execution: self.execution.arn.clone() };
         let Ok(SweepChoice { stacks, unread }) = self.app.ask(&question).await else { return };
         let is_late = !stacks.is_empty() && clock::since(self.execution.started_at) > PATIENCE;

@@ -1,5 +1,7 @@
 //! Prints the plan and the end of a sweep.
 
+use std::time::Duration;
+
 use ebb_api::outcome::Outcome;
 use ebb_engine::sweep::leftovers::choice_in_words;
 use ebb_engine::sweep::summary::SweepOutput;
@@ -176,7 +178,7 @@ fn status(StackLine { outcome, words, stack }: &StackLine, is_plan: bool, screen
     // The reasons of the others follow below the table.
     if is_plan && matches!(outcome, Outcome::Deleted | Outcome::LeftoversDeleted) {
         let seconds = Some(stack.plan.forecast.seconds).filter(|seconds| *seconds >= 60);
-        let time = seconds.map(|seconds| format!("takes {}", roughly(seconds * 1000)));
+        let time = seconds.map(|seconds| format!("takes {}", roughly(Duration::from_secs(seconds))));
         let after = (!stack.after.is_empty()).then(|| text::display(&format!("after {}", text::first(&stack.after, 3, ", "))));
         status.reason = Vec::from_iter([time, after, stack.message.as_deref().map(with_flags)].into_iter().flatten()).join("; ");
     }

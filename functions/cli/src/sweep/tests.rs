@@ -1,14 +1,16 @@
+use std::time::Duration;
+
 use serde_json::json;
 
 use super::*;
-use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+use crate::testing::{ACCOUNT, NOW, REGION, global, on_terminals, owner, preview};
 
 #[test]
 fn the_plan_that_people_approve() {
     let stack = |n: usize| {
         let is_full = n < 2;
         json!({
-            "stack": preview(n), "region": REGION, "account": ACCOUNT, "owner": owner(n), "deployedAt": NOW - (80 + 9 * n as u64) * HOUR,
+            "stack": preview(n), "region": REGION, "account": ACCOUNT, "owner": owner(n), "deployedAt": NOW - Duration::from_hours(80 + 9 * n as u64),
             "result": "DryRun", "lostData": Vec::from_iter(n.is_multiple_of(2).then(|| format!("{}/Orders/Resource", preview(n)))),
             "message": is_full.then_some("1 resource would stop the teardown: Photos (DataGuard): the bucket is not empty"),
             "plan": {"resources": 4 + n, "waves": 2, "seconds": 9, "guarded": u8::from(is_full), "outlook": if is_full { "Refused" } else { "Goes" }},

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_api::progress::RunProgress;
 use ebb_api::query::Question;
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use crate::app::App;
 use crate::{clock, waits};
@@ -13,14 +13,14 @@ use crate::{clock, waits};
 const ASKED_AT_A_TIME: usize = 5;
 
 pub(super) struct Waits {
-    asked_at: Millis,
+    asked_at: Instant,
     /// By execution.
     teardowns: BTreeMap<String, OfTeardown>,
 }
 
 #[derive(Default)]
 struct OfTeardown {
-    asked_at: Millis,
+    asked_at: Instant,
     /// The lock or the pause for which it waits.
     hindrance: Option<String>,
     /// The most important wait of its resources.
@@ -84,13 +84,15 @@ impl Waits {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[test]
     fn a_single_teardown_is_asked_and_many_take_turns() {
         let mut waits = Waits::new();
         assert_eq!(waits.due(&[("a", "A")]), [("a", "A")]);
-        waits.teardowns.get_mut("a").unwrap().asked_at += 1;
+        waits.teardowns.get_mut("a").unwrap().asked_at += Duration::from_millis(1);
         let running = ["a", "b", "c", "d", "e", "f"].map(|execution| (execution, "S"));
         assert_eq!(waits.due(&running), running[1..]);
     }

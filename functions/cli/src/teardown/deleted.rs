@@ -1,11 +1,13 @@
 //! The end of stacks or leftovers that are deleted: a line for each of several, and what is still in AWS.
 
+use std::time::Duration;
+
 use ebb_api::outcome::Outcome;
 use ebb_engine::RunOutput;
 use ebb_engine::leftovers::Tally;
 use ebb_model::text::count;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, Request, Scope};
+use ebb_model::{Request, Scope};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::view::ResultView;
 
@@ -44,7 +46,7 @@ impl Deleted {
     }
 
     /// Prints one line for the deleted stack, and then its warnings and snapshots. `width` is that of the longest name.
-    pub(crate) fn print_row(&self, width: usize, took: Millis, screen: &Screen) {
+    pub(crate) fn print_row(&self, width: usize, took: Duration, screen: &Screen) {
         let name = &self.view.name;
         let resources = self.output.counts.map_or_else(String::new, |counts| count(counts.deleted, "resource") + "  ");
         let lead = format!("{} {name:width$}  ", screen.paint(Tone::Good, "Deleted"));

@@ -31,6 +31,7 @@ pub(super) async fn drive(mut group: Group, at_once: usize, work: impl AsyncFn(&
 #[cfg(test)]
 mod tests {
     use std::cell::RefCell;
+    use std::time::Duration;
 
     use super::*;
     use crate::clock;
@@ -47,7 +48,7 @@ mod tests {
         }
         let work = async |Start { members, .. }: &Start| {
             starts.borrow_mut().extend(members.iter().map(|n| (*n, began.elapsed().as_secs())));
-            clock::sleep(if *members == [0] { 100_000 } else { 1_000 }).await;
+            clock::sleep(Duration::from_secs(if *members == [0] { 100 } else { 1 })).await;
             Ok(Done::Ended)
         };
         drive(group, 5, work).await.unwrap();

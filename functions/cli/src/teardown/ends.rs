@@ -2,10 +2,11 @@
 //! the lines of JSON in an order that does not depend on which teardown was faster.
 
 use std::cell::{Cell, RefCell};
+use std::time::Duration;
 
 use ebb_api::outcome::Outcome;
 use ebb_model::text::count;
-use ebb_model::{Millis, Request, Scope};
+use ebb_model::{Request, Scope};
 use ebb_render::advice::Occasion;
 
 use super::deleted::{self, Deleted};
@@ -34,7 +35,7 @@ struct StackStage<'a> {
     stage: RefCell<Stage>,
     is_printed: Cell<bool>,
     /// How long its teardowns have taken.
-    took: Cell<Millis>,
+    took: Cell<Duration>,
 }
 
 /// It prints the closing table and what is still in AWS when it is dropped, so also after an error and after Ctrl-C.
@@ -70,7 +71,7 @@ impl<'a> Ends<'a> {
             consumers,
             stage: Stage::NotStarted.into(),
             is_printed: false.into(),
-            took: Cell::new(0),
+            took: Cell::new(Duration::ZERO),
         };
         Ends { steps, entries: stacks.map(entry).collect(), rows_in_overview: Cell::new(0), occasion: Occasion::End }
     }

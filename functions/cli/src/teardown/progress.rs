@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
+use std::time::Duration;
 
 use ebb_api::progress::{ResourceProgress, RunProgress};
 use ebb_api::query::{Place, Question};
@@ -11,7 +12,7 @@ use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::sentence;
 use ebb_model::time::words::{duration, roughly};
-use ebb_model::{Millis, Request, text};
+use ebb_model::{Instant, Request, text};
 
 use crate::app::App;
 use crate::error::Result;
@@ -43,7 +44,7 @@ pub(crate) struct TeardownDisplay<'a> {
     names: ShortNames,
     voice: Voice,
     /// When a request with `lockWait` gives up.
-    lock_until: Option<Millis>,
+    lock_until: Option<Instant>,
     screen: &'a Screen,
     live: Live<'a>,
     /// The status that each resource had in its last line. It can still change: a run deletes a retained key when it learns that
@@ -52,12 +53,12 @@ pub(crate) struct TeardownDisplay<'a> {
     has_warned: bool,
     /// What the teardown waits for, other than AWS.
     wait: Option<String>,
-    asked_at: Millis,
+    asked_at: Instant,
     printed_waits: waits::PrintedWaits,
 }
 
 impl<'a> TeardownDisplay<'a> {
-    pub(crate) fn new(request: &Request, started_at: Millis, screen: &'a Screen) -> Self {
+    pub(crate) fn new(request: &Request, started_at: Instant, screen: &'a Screen) -> Self {
         let lock_wait = Some(request.options.lock_wait).filter(|seconds| *seconds > 0);
         TeardownDisplay {
             stack: text::display(&request.stack),
@@ -65,7 +66,7 @@ impl<'a> TeardownDisplay<'a> {
             place: Place::from_request(request),
             names: ShortNames::default(),
             voice: Voice::Alone,
-            lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),
+            lock_until: lock_wait.map(|seconds| started_at + Duration::from_secs(seconds)),
             screen,
             live: screen.busy(BEFORE_THE_LOCK),
             settled: HashMap::new(),
@@ -154,7 +155,7 @@ impl<'a> TeardownDisplay<'a> {
     }
 
     /// Prints the resources that have newly settled and the new waits, and updates the bar.
-    fn show(&mut self, RunProgress { resources, left_ms, .. }: &RunProgress) {
+    fn show(&mut self, RunProgress { resources, time_left, .. }: &RunProgress) {
         let screen = self.screen;
         self.names = short_names(&self.stack, resources);
         for resource in resources.iter().filter(|resource| resource.status.is_settled()) {
@@ -170,11 +171,13 @@ impl<'a> TeardownDisplay<'a> {
         let (deleted, all) = (with(Status::Deleted), resources.len() - with(Status::Retained));
         let mut active: Vec<_> =
             resources.iter().filter(|one| matches!(one.status, Status::InFlight | Status::InProgress)).collect();
-        active.sort_by_key(|resource| Reverse(resource.ms));
+        active.sort_by_key(|resource| Reverse(resource.took));
         if deleted == 0 && active.is_empty() {
             return self.live.says("Checking for deletion protection and data".to_owned());
         }
-        let left = left_ms.filter(|ms| *ms >= 10_000).map_or_else(String::new, |ms| format!(", about {} left", roughly(ms)));
+        let left = time_left
+            .filter(|left| *left >= Duration::from_secs(10))
+            .map_or_default(|left| format!(", about {} left", roughly(left)));
         let (summary, filled) = (format!("{deleted} of {all} deleted{left}"), BAR * deleted / all.max(1));
         let bar = screen.paint(Tone::Good, "█".repeat(filled)) + &screen.paint(Tone::Soft, "░".repeat(BAR - filled));
         let mut lines = vec![format!("{bar}  {summary}")];
@@ -207,7 +210,7 @@ impl<'a> TeardownDisplay<'a> {
 
     /// Its name, and its type and time.
     fn what(&self, resource: &ResourceProgress) -> [String; 2] {
-        let time = resource.ms.map_or_else(String::new, |ms| format!(", {}", duration(ms)));
+        let time = resource.took.map_or_else(String::new, |took| format!(", {}", duration(took)));
         let facts =
             self.screen.paint(Tone::Soft, format!("({}{time})", text::display(label::short_type(&resource.resource_type))));
         [known_as(resource, &self.stack, &self.names), facts]

@@ -1,6 +1,8 @@
 //! Asks the installation from another account. The request is an event on the installation's bus, and the installation writes its answer through the sender's
 //! target role into the sender's state bucket.
 
+use std::time::Duration;
+
 use aws_config::SdkConfig;
 use aws_sdk_eventbridge::types::PutEventsRequestEntry;
 use ebb_api::answer;
@@ -12,7 +14,7 @@ use ebb_engine::{RunOutput, migrate};
 use ebb_model::request::context::RequestContext;
 use ebb_model::text::sentence;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, Request, RunResult, account_of_role, text};
+use ebb_model::{Request, RunResult, account_of_role, text};
 use ebb_render::command::Verb;
 use serde_json::{Value, json};
 
@@ -27,16 +29,16 @@ use crate::screen::{GoesOn, Screen};
 
 const GRANT: &str = "attach the policy ebb-target-sender, which comes with the target role, to your user or role";
 /// A teardown times out after two days.
-const LONGEST: Millis = 49 * 3_600_000;
+const LONGEST: Duration = Duration::from_hours(49);
 /// How long S3 may fail before the command gives up.
-const PATIENCE: Millis = 60_000;
+const PATIENCE: Duration = Duration::from_mins(1);
 
 pub(crate) struct Sender {
     pub(crate) config: SdkConfig,
     pub(crate) caller: Caller,
     app_name: String,
     pub(crate) app_account: String,
-    answer_timeout: Millis,
+    answer_timeout: Duration,
 }
 
 /// A request that has its first answer.
@@ -48,7 +50,7 @@ struct Asked {
 
 impl Sender {
     pub(super) fn new(config: SdkConfig, caller: Caller, app_name: &str, app_account: &str, answer_seconds: u64) -> Sender {
-        let answer_timeout = answer_seconds.saturating_mul(1000);
+        let answer_timeout = Duration::from_secs(answer_seconds);
         Sender { config, caller, app_name: app_name.to_owned(), app_account: app_account.to_owned(), answer_timeout }
     }
 

@@ -57,7 +57,8 @@ fn a_lock_refuses_before_the_question_unless_the_request_waits() {
 #[test]
 fn the_progress_has_a_new_line_for_a_retained_key_that_is_deleted_after_all() {
     let shown = Screen::record(80, |screen| {
-        let mut progress = progress::TeardownDisplay::new(&Request::from_json(&json!({"stack": "Keys"})), 0, screen);
+        let mut progress =
+            progress::TeardownDisplay::new(&Request::from_json(&json!({"stack": "Keys"})), ebb_model::Instant::EPOCH, screen);
         for status in [Status::Retained, Status::Retained, Status::Waiting, Status::Deleted, Status::Deleted] {
             let key = json!({"id": "Keys/Key", "type": "AWS::KMS::Key", "status": status});
             progress.update(Ok(serde_json::from_value(json!({"resources": [key]})).unwrap()));

@@ -2,12 +2,12 @@
 
 use ebb_engine::keeps::Kept;
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::{Millis, Result, StackRef, is_region, is_stack_name};
+use ebb_model::{Instant, Result, StackRef, is_region, is_stack_name};
 use ebb_service::overview::site::Site;
 use ebb_store::{keys_under, try_at_once};
 
 /// Returns the stacks under the site's prefix that are kept `now`. A keep that cannot be read counts, because it never expires.
-pub(super) async fn kept_stacks(site: &Site, now: Millis) -> Result<Vec<StackRef>> {
+pub(super) async fn kept_stacks(site: &Site, now: Instant) -> Result<Vec<StackRef>> {
     let folder = kept_folder(&site.prefix);
     let mut stacks = Vec::new();
     let mut keys = Vec::new();
@@ -39,6 +39,8 @@ fn stack_in_key(key: &str, folder: &str) -> Option<StackRef> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use ebb_api::query::Installation;
     use serde_json::json;
 
@@ -48,10 +50,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_keep_counts_without_a_stack_until_it_expires() {
         let fixture = Fixture::new();
-        fixture.put("ebb/kept/cdkd/Expired/us-east-1.json", &json!({"until": T - 3_600_000}));
-        fixture.put("ebb/kept/cdkd/Gone/eu-west-1.json", &json!({"until": T + 3_600_000}));
+        fixture.put("ebb/kept/cdkd/Expired/us-east-1.json", &json!({"until": T - Duration::from_hours(1)}));
+        fixture.put("ebb/kept/cdkd/Gone/eu-west-1.json", &json!({"until": T + Duration::from_hours(1)}));
         fixture.put("ebb/kept/cdkd/Unreadable/us-east-1.json", &json!({"until": "soon"}));
-        fixture.put("ebb/kept/cdkd/team/Other/us-east-1.json", &json!({"until": T + 3_600_000}));
+        fixture.put("ebb/kept/cdkd/team/Other/us-east-1.json", &json!({"until": T + Duration::from_hours(1)}));
         let reply =
             handle(ebb_api::protocol::signed(json!({"question": "keeps", "place": {}})), &Installation::default(), &fixture.deps)
                 .await;

@@ -84,18 +84,17 @@ mod tests {
     use ebb_engine::marks::paths::MarkPaths;
     use ebb_engine::stored::mark::Holder;
     use ebb_model::cdkd::state::bare_row;
+    use ebb_model::time::days;
     use ebb_model::{Run, StackKey};
     use serde_json::{Value, json};
 
     use crate::query::handle;
     use crate::testing::{Fixture, T};
 
-    const DAY: u64 = 86_400_000;
-
     /// `Demo-1` has left a table a month ago, and `Preview-1` has left 3,001 log groups today.
     fn crowded() -> Fixture {
         let entry = |kind: &str, resource_type: &str, name: String, days: u64| {
-            json!({"kind": kind, "id": "S/R", "type": resource_type, "physicalId": name, "why": "", "leftAt": T - days * DAY,
+            json!({"kind": kind, "id": "S/R", "type": resource_type, "physicalId": name, "why": "", "leftAt": T - ebb_model::time::days(days),
                 "runId": (100 - days).to_string().repeat(2)})
         };
         let fixture = Fixture::new();
@@ -117,7 +116,7 @@ mod tests {
         for (filter, hidden) in [
             (json!({"stacks": "Demo-*"}), 0),
             (json!({"stacks": "*mo-?"}), 0),
-            (json!({"leftUntil": T - 14 * DAY}), 3001),
+            (json!({"leftUntil": T - days(14)}), 3001),
             (json!({"kinds": ["retained"]}), 3001),
             (json!({"names": ["orders"]}), 0),
         ] {
@@ -144,7 +143,7 @@ mod tests {
         let mut entries = Vec::new();
         for (n, id) in ids.iter().enumerate() {
             entries.push(json!({"kind": "retained", "id": format!("S/{id}"), "type": "AWS::DynamoDB::Table",
-                "physicalId": format!("table-{n}"), "why": "", "leftAt": T - DAY, "runId": "1", "dismissed": *id == "Dismissed"}));
+                "physicalId": format!("table-{n}"), "why": "", "leftAt": T - days(1), "runId": "1", "dismissed": *id == "Dismissed"}));
         }
         let fixture = Fixture::new();
         fixture.put("ebb/leftovers/cdkd/S/us-east-1.json", &json!({"version": 3, "entries": entries}));

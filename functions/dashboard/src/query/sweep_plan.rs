@@ -5,7 +5,7 @@ use ebb_engine::sweep::plan::SweepPlan;
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::{Location, Sweep, SweepRequest};
 use ebb_model::id::execution::is_run_id;
-use ebb_model::{Result, RunResult};
+use ebb_model::{Instant, Result, RunResult};
 use ebb_runtime::places::OpenPlace;
 use ebb_service::overview::OverviewDeps;
 use ebb_store::at_once;
@@ -23,7 +23,7 @@ pub(super) async fn stacks(input: &str, sweep_id: &str, deps: &OverviewDeps) -> 
     }
     // The roles of the locations depend on the installation's partition and account, which the ARN of any execution has.
     let execution = format!("{}:plan", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
-    let sweep = Sweep::begin(SweepRequest::parse(input)?, &execution, 0, &deps.guardrails.default_prefix)?;
+    let sweep = Sweep::begin(SweepRequest::parse(input)?, &execution, Instant::EPOCH, &deps.guardrails.default_prefix)?;
     let sweep = Sweep { sweep_id: sweep_id.to_owned(), ..sweep };
     let reads: Vec<_> = sweep.locations.iter().enumerate().map(|(n, location)| read(&sweep, n, location, deps)).collect();
     let mut all = PlannedStacks::default();

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_api::query::Installation;
 use serde_json::{Value, json};
 
@@ -30,8 +32,8 @@ async fn the_list_says_what_a_teardown_would_meet() {
     }
     fixture.stack("Tagged", &json!([{"Key": "ebb:protect", "Value": "true"}]));
     fixture.put("cdkd/Newer/us-east-1/state.json", &json!({"version": 999, "stackName": "Newer", "resources": {}}));
-    let keep = |until| json!({"version": 1, "until": until, "who": "Ana", "why": "test", "at": T - 7_200_000});
-    for (name, until) in [("Expired", T - 3_600_000), ("Held", T + 3_600_000)] {
+    let keep = |until| json!({"version": 1, "until": until, "who": "Ana", "why": "test", "at": T - Duration::from_hours(2)});
+    for (name, until) in [("Expired", T - Duration::from_hours(1)), ("Held", T + Duration::from_hours(1))] {
         let lock = json!({"owner": "jo@host:1", "timestamp": 1, "expiresAt": until, "operation": "deploy"});
         fixture.put(&format!("cdkd/{name}/us-east-1/lock.json"), &lock);
         fixture.put(&format!("ebb/kept/cdkd/{name}/us-east-1.json"), &keep(until));

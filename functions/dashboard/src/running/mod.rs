@@ -98,7 +98,7 @@ fn active(progress: &TeardownProgress) -> Markup {
                 @for row in progress.active.iter().take(MAX_ACTIVE) {
                     div {
                         span { (row.name) (construct_path(row.construct_path.as_deref())) " " span.small.soft { (label::short_type(&row.resource_type)) } }
-                        span.number.note[row.usual.is_some()] { (duration(row.ms)) }
+                        span.number.note[row.usual.is_some()] { (duration(row.took)) }
                     }
                     @if let Some(usual) = row.usual { p.small.note { "Slower than usual: most take less than " (duration(usual)) "." } }
                 }
@@ -115,6 +115,8 @@ fn execution(arn: &str) -> Markup {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use ebb_engine::stored::record::{DeleteRecord, RECORD_VERSION};
     use ebb_engine::{ResourceRecord, RunRecord, Status};
     use ebb_model::Code;
@@ -131,7 +133,7 @@ mod tests {
             status: Status::InProgress,
             reason: Some(Code::NotReleased.into()),
             message: Some("eni-1 is in it".into()),
-            delete: DeleteRecord { started_at: T, waits_until: T + 1_200_000, ..DeleteRecord::default() },
+            delete: DeleteRecord { started_at: T, waits_until: T + Duration::from_mins(20), ..DeleteRecord::default() },
             ..ResourceRecord::default()
         };
         let (key, resources) = (run.key().run_record(&run.run_id), [("Shop/Subnet".to_owned(), subnet)].into());

@@ -1,11 +1,12 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_api::history::{History, HistoryFilter, HistoryRun, Shown};
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::stuck::StuckLeftover;
-use ebb_model::{End, Execution, Executions, Millis, RunError};
+use ebb_model::{End, Execution, Executions, RunError};
 use ebb_runtime::machines::{ListedExecution, ListedPage, Machine, Machines};
 use ebb_service::history::{Reach, listing, page};
 use serde_json::{Value, json};
@@ -13,7 +14,6 @@ use serde_json::{Value, json};
 use crate::testing::{Fixture, T, nightly};
 
 const SWEEP: &str = "20261217T000000000Z-1a2b3c4d";
-const HOUR: Millis = 3_600_000;
 const PAGE: usize = 100;
 
 /// Teardowns, in pages of a hundred, sorted as Step Functions does.
@@ -25,7 +25,7 @@ struct Paged {
 }
 
 impl Paged {
-    fn add(&mut self, name: &str, ago: Millis, input: Value, result: &str) {
+    fn add(&mut self, name: &str, ago: Duration, input: Value, result: &str) {
         let (failed, output) = (!["Deleted", "DryRun"].contains(&result), Some(json!({ "result": result }).to_string()));
         let end = End {
             status: if failed { "FAILED" } else { "SUCCEEDED" }.into(),
@@ -34,7 +34,7 @@ impl Paged {
             cause: output,
         };
         let execution = format!("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:{name}");
-        let started_at = T - ago - 1000;
+        let started_at = T - ago - Duration::from_secs(1);
         self.all.push((
             ListedExecution { execution, name: name.to_owned(), started_at, ended_at: Some(T - ago), failed },
             Execution { input: input.to_string(), started_at, running: false, redriven: false, end: Some(end) },
@@ -115,9 +115,9 @@ fn names(shown: &Shown) -> Vec<&str> {
 async fn a_period_has_each_of_its_runs_once_and_reads_no_further_than_it_must() {
     let mut paged = Paged::default();
     // Three end in each hour, at the same time.
-    (0..1500).for_each(|n: u64| paged.add(&format!("run-{n:04}"), n / 3 * HOUR, request("Shop"), "Deleted"));
+    (0..1500).for_each(|n: u64| paged.add(&format!("run-{n:04}"), Duration::from_hours(n / 3), request("Shop"), "Deleted"));
     let (fixture, paged) = paged.into_fixture();
-    let shown = read(&fixture, &HistoryFilter { since: T - 99 * HOUR, ..HistoryFilter::default() }).await;
+    let shown = read(&fixture, &HistoryFilter { since: T - Duration::from_hours(99), ..HistoryFilter::default() }).await;
     let mut found = names(&shown);
     found.sort_unstable();
     assert_eq!(found, Vec::from_iter((0..300).map(|n| format!("run-{n:04}"))));
@@ -130,11 +130,11 @@ async fn dry_runs_hide_nothing_and_those_that_ebb_has_named_cost_nothing() {
     let mut paged = Paged::default();
     let plan = json!({"stack": "Shop", "dryRun": true});
     for n in 0..700 {
-        paged.add(&format!("console-plan-{n}"), n, plan.clone(), "DryRun");
-        paged.add(&format!("dry-run-{SWEEP}-0.{n}-Shop"), n, plan.clone(), "DryRun");
+        paged.add(&format!("console-plan-{n}"), Duration::from_millis(n), plan.clone(), "DryRun");
+        paged.add(&format!("dry-run-{SWEEP}-0.{n}-Shop"), Duration::from_millis(n), plan.clone(), "DryRun");
     }
-    (0..120).for_each(|n: u64| paged.add(&format!("by-hand-{n}"), n, plan.clone(), "DryRun"));
-    paged.add("real", HOUR, request("Shop"), "Deleted");
+    (0..120).for_each(|n: u64| paged.add(&format!("by-hand-{n}"), Duration::from_millis(n), plan.clone(), "DryRun"));
+    paged.add("real", Duration::from_hours(1), request("Shop"), "Deleted");
     let (fixture, paged) = paged.into_fixture();
     let page = fixture.call(json!({"action": "ended"}), json!({})).await;
     assert!(page.contains("Deleted") && !page.contains("Dry run") && !page.contains("missing here"), "{page}");
@@ -146,8 +146,10 @@ async fn dry_runs_hide_nothing_and_those_that_ebb_has_named_cost_nothing() {
 #[tokio::test(start_paused = true)]
 async fn the_dashboard_says_that_it_is_cut_and_gets_further_with_each_look() {
     let mut paged = Paged::default();
-    (0..200).for_each(|n: u64| paged.add(&format!("by-hand-{n}"), n, json!({"stack": "Shop", "dryRun": true}), "DryRun"));
-    paged.add("real", HOUR, request("Shop"), "Deleted");
+    (0..200).for_each(|n: u64| {
+        paged.add(&format!("by-hand-{n}"), Duration::from_millis(n), json!({"stack": "Shop", "dryRun": true}), "DryRun")
+    });
+    paged.add("real", Duration::from_hours(1), request("Shop"), "Deleted");
     let (fixture, _) = paged.into_fixture();
     let page = fixture.call(json!({"action": "ended"}), json!({})).await;
     assert!(page.contains("Older runs are missing here") && !page.contains("No teardown has ended"), "{page}");
@@ -157,7 +159,9 @@ async fn the_dashboard_says_that_it_is_cut_and_gets_further_with_each_look() {
 #[tokio::test(start_paused = true)]
 async fn the_failures_of_a_large_sweep_take_a_call_each_and_the_bucket_says_which_are_open() {
     let mut paged = Paged::default();
-    (0..500).for_each(|n: u64| paged.add(&format!("{SWEEP}-0.{n}-Pr-{n}"), n, request(&format!("Pr-{n}")), "Deleted"));
+    (0..500).for_each(|n: u64| {
+        paged.add(&format!("{SWEEP}-0.{n}-Pr-{n}"), Duration::from_millis(n), request(&format!("Pr-{n}")), "Deleted")
+    });
     // Each state was deployed three days ago.
     for (stack, hours, result) in [
         ("Pr-7", 1, "Partial"),
@@ -167,7 +171,7 @@ async fn the_failures_of_a_large_sweep_take_a_call_each_and_the_bucket_says_whic
         ("Deployed", 100, "Partial"),
         ("Locked", 101, "LockHeld"),
     ] {
-        paged.add(&format!("{SWEEP}-1.0-{stack}"), hours * HOUR, request(stack), result);
+        paged.add(&format!("{SWEEP}-1.0-{stack}"), Duration::from_hours(hours), request(stack), result);
     }
     let (fixture, paged) = paged.into_fixture();
     ["Pr-7", "Left", "Deployed", "Locked"].iter().for_each(|stack| fixture.stack(stack, &json!([])));
@@ -180,9 +184,9 @@ async fn the_failures_of_a_large_sweep_take_a_call_each_and_the_bucket_says_whic
 #[tokio::test(start_paused = true)]
 async fn a_schedule_is_named_for_a_run_with_its_input() {
     let mut paged = Paged::default();
-    paged.add("one", 1, request("Shop"), "Deleted");
-    paged.add("other", 2, request("Web"), "Deleted");
-    paged.add("Shop-09aa6947d4", 3, request("Shop"), "Deleted");
+    paged.add("one", Duration::from_millis(1), request("Shop"), "Deleted");
+    paged.add("other", Duration::from_millis(2), request("Web"), "Deleted");
+    paged.add("Shop-09aa6947d4", Duration::from_millis(3), request("Shop"), "Deleted");
     let (fixture, _) = paged.into_fixture();
     fixture.schedule([nightly(&request("Shop"))]);
     let by: Value = read(&fixture, &HistoryFilter::default()).await.runs.iter().map(|run| json!(run.started_by)).collect();
@@ -195,7 +199,7 @@ fn no_execution_lasts_longer_than_the_listing_expects() {
         (Machine::Teardown, include_str!("../../../../infra/teardown.asl.json")),
         (Machine::Sweep, include_str!("../../../../infra/sweep.asl.json")),
     ] {
-        let seconds = listing::longest(machine) / 1000;
+        let seconds = listing::longest(machine).as_secs();
         assert!(definition.contains(&format!("\n  \"TimeoutSeconds\": {seconds},")), "{machine:?}");
     }
 }
@@ -204,8 +208,8 @@ fn no_execution_lasts_longer_than_the_listing_expects() {
 async fn a_stamp_names_a_schedule_that_is_gone_but_not_for_a_copy_on_the_next_day() {
     let (mut paged, mut input) = (Paged::default(), request("Shop"));
     input["Comment"] = "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/evening 2026-12-16T22:30:00Z".into();
-    paged.add("original", 15 * HOUR, input.clone(), "Deleted");
-    paged.add("copy", HOUR, input, "Deleted");
+    paged.add("original", Duration::from_hours(15), input.clone(), "Deleted");
+    paged.add("copy", Duration::from_hours(1), input, "Deleted");
     let (fixture, _) = paged.into_fixture();
     let by: Value = read(&fixture, &HistoryFilter::default()).await.runs.iter().map(|run| json!(run.started_by)).collect();
     assert_eq!(by, json!([null, {"is": "schedule", "name": "evening"}]));
@@ -284,6 +288,6 @@ async fn a_call_stands_at_the_latest_sweep_until_a_dismissal_a_keep_or_a_delete_
     assert_eq!(open(5, &entries[..1]).await, "Carts");
     entries[0]["dismissed"] = true.into();
     assert_eq!(open(5, &entries).await, "Orders");
-    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + HOUR, "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + Duration::from_hours(1), "Ana", "demo", T)));
     assert_eq!(open(5, &entries).await, "");
 }

@@ -9,9 +9,11 @@ mod view;
 
 use std::collections::BTreeSet;
 use std::iter::successors;
+use std::time::Duration;
 
 use ebb_engine::Guardrails;
 use ebb_engine::keeps::Kept;
+use ebb_model::time::days;
 use ebb_model::{End, Run, StackRef};
 use serde_json::{Value, json};
 
@@ -21,8 +23,6 @@ use crate::testing::{Fixture, SECRET, T, nightly, run};
 use crate::{StoredSchedule, handle};
 
 const PLAN: &str = "20261217T133100000Z-1a2b3c4d";
-
-const DAY: u64 = 86_400_000;
 
 fn stack(action: &str, name: &str) -> Value {
     json!({"action": action, "stack": name, "region": "us-east-1"})
@@ -52,9 +52,9 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     let mut replaced = fixture.object("cdkd/Replaced/us-east-1/state.json").await.unwrap();
     replaced["pendingMovesOut"] = json!([{"logicalId": "Old"}]);
     fixture.put("cdkd/Replaced/us-east-1/state.json", &replaced);
-    fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "load test", T)));
+    fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + days(1), "Ana", "load test", T)));
     fixture.put("ebb/kept/cdkd/Due/us-east-1.json", &json!(Kept::new(T, "Ana", "is over", T)));
-    let lock = json!({"owner": "sam@build-7:1", "timestamp": T, "expiresAt": T + 1000, "operation": "deploy"});
+    let lock = json!({"owner": "sam@build-7:1", "timestamp": T, "expiresAt": T + Duration::from_secs(1), "operation": "deploy"});
     fixture.put("cdkd/Locked/us-east-1/lock.json", &lock);
     fixture.machines.run("x", "Running");
 
@@ -194,8 +194,8 @@ async fn a_stack_is_kept_by_name_and_reason_and_released() {
     }
     let page = fixture.call(keep.clone(), json!({"days": "7", "who": "Ana", "why": "load test"})).await;
     assert!(page.contains("Shop in us-east-1 is kept until Thu, 24 Dec at 13:31 UTC"), "{page}");
-    assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + 7 * DAY, "Ana", "load test", T))));
-    let release = json!({"action": "release", "stack": "Shop", "region": "us-east-1", "until": T + 7 * DAY});
+    assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + days(7), "Ana", "load test", T))));
+    let release = json!({"action": "release", "stack": "Shop", "region": "us-east-1", "until": T + days(7)});
     fixture.call(release, json!({})).await;
     assert_eq!(fixture.object(key).await, None);
 }
@@ -210,9 +210,9 @@ async fn a_person_learns_if_a_stack_is_kept_for_longer_or_is_torn_down() {
     let page = keep("Ben", "1").await;
     assert!(page.contains("Ana already keeps Shop in us-east-1 until 16 Jan 2027"), "{page}");
     let key = "ebb/kept/cdkd/Shop/us-east-1.json";
-    assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + 30 * DAY, "Ana", "x", T))));
+    assert_eq!(fixture.object(key).await, Some(json!(Kept::new(T + days(30), "Ana", "x", T))));
 
-    let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + 1000, "operation": "destroy"});
+    let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + Duration::from_secs(1), "operation": "destroy"});
     fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
     let page = keep("Ben", "30").await;
     assert!(page.contains("but a teardown of Shop in us-east-1 has already begun"), "{page}");
@@ -245,11 +245,11 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     assert_eq!(started().len(), 1, "only the dry run has started");
     let page = fixture.call(teardown.clone(), json!({"confirm": "Shop", "guarded": "keep"})).await;
     assert!(page.contains("has started"), "{page}");
-    let expected = json!({"stack": "Shop", "region": "us-east-1", "confirm": "Shop", "expectedLastModified": T - 3 * DAY, "skipGuarded": true, "plan": PLAN});
+    let expected = json!({"stack": "Shop", "region": "us-east-1", "confirm": "Shop", "expectedLastModified": T - days(3), "skipGuarded": true, "plan": PLAN});
     assert_eq!(started()[1], expected);
     fixture.call(teardown.clone(), json!({"confirm": "Shop", "guarded": "delete"})).await;
     let second_plan =
-        json!({"stack": "Shop", "region": "us-east-1", "expectedLastModified": T - 3 * DAY, "deleteData": true, "dryRun": true});
+        json!({"stack": "Shop", "region": "us-east-1", "expectedLastModified": T - days(3), "deleteData": true, "dryRun": true});
     assert_eq!(started()[2], second_plan, "a choice that deletes more only makes a new plan");
 
     // No button starts a teardown without a plan.
@@ -373,7 +373,8 @@ async fn a_lock_is_removed_after_the_name_was_typed() {
 #[tokio::test(start_paused = true)]
 async fn a_lock_that_has_changed_since_the_form_was_opened_is_not_removed() {
     let fixture = Fixture::new();
-    let lock = |owner: &str| json!({"owner": owner, "timestamp": T, "expiresAt": T + 1000, "operation": "deploy"});
+    let lock =
+        |owner: &str| json!({"owner": owner, "timestamp": T, "expiresAt": T + Duration::from_secs(1), "operation": "deploy"});
     fixture.put("cdkd/Shop/us-east-1/lock.json", &lock("sam@x:1"));
     let page = fixture.call(stack("askUnlock", "Shop"), json!({})).await;
     let [unlock] = &actions(&page)[..] else { panic!("{page}") };
@@ -397,7 +398,8 @@ async fn a_person_who_stops_a_sweep_learns_that_its_teardowns_may_stop_too() {
 async fn nobody_removes_the_lock_of_a_teardown_by_hand() {
     let fixture = Fixture::new();
     for operation in ["destroy", "destroy-stopping"] {
-        let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + 1000, "operation": operation});
+        let lock =
+            json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + Duration::from_secs(1), "operation": operation});
         fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
         let page = fixture.call(stack("askUnlock", "Shop"), json!({})).await;
         assert!(page.contains("A teardown holds this lock") && actions(&page).is_empty(), "{page}");
@@ -463,8 +465,8 @@ async fn no_text_can_break_out_of_an_answer_and_no_answer_has_a_secret() {
     fixture.stack("Part", &json!([]));
     fixture.stack("Locked", &json!([]));
     fixture.stack(&EVIL.replace('/', "|"), &json!([]));
-    fixture.put("ebb/kept/cdkd/Part/us-east-1.json", &json!(Kept::new(T + DAY, EVIL, EVIL, T)));
-    let lock = json!({"owner": EVIL, "timestamp": T, "expiresAt": T + 1000, "operation": EVIL});
+    fixture.put("ebb/kept/cdkd/Part/us-east-1.json", &json!(Kept::new(T + days(1), EVIL, EVIL, T)));
+    let lock = json!({"owner": EVIL, "timestamp": T, "expiresAt": T + Duration::from_secs(1), "operation": EVIL});
     fixture.put("cdkd/Locked/us-east-1/lock.json", &lock);
     fixture.machines.run(EVIL, EVIL);
     let left = json!({"kind": "retained", "id": EVIL, "type": EVIL, "physicalId": EVIL, "why": EVIL, "link": EVIL, "owner": EVIL,

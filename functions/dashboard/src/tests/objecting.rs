@@ -10,6 +10,7 @@ use ebb_engine::stored::record::RECORD_VERSION;
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::aws::Services;
 use ebb_model::request::saving::plan_that_only_saves;
+use ebb_model::time::days;
 use ebb_model::{End, Run, RunResult};
 use ebb_service::schedule::preview;
 use ebb_store::saving::{Saver, Wish};
@@ -19,7 +20,6 @@ use serde_json::{Value, json};
 use crate::testing::{Fixture, T, nightly};
 
 const AT_RISK: &str = "A teardown of Shop is running. It can still delete";
-const DAY: u64 = 86_400_000;
 
 async fn show(fixture: &Fixture, action: &str) -> String {
     fixture.call(json!({"action": action, "stack": "Shop", "region": "us-east-1"}), json!({})).await
@@ -34,7 +34,7 @@ async fn save(fixture: &Fixture, names: &[&str]) {
 }
 
 fn lock_for_teardown(fixture: &Fixture) {
-    let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + DAY, "operation": "destroy"});
+    let lock = json!({"owner": "ebb@1:r/m/n", "timestamp": T, "expiresAt": T + days(1), "operation": "destroy"});
     fixture.put("cdkd/Shop/us-east-1/lock.json", &lock);
 }
 
@@ -46,7 +46,7 @@ fn sweep(fixture: &Fixture, notice_hours: u64, mut request: Value) {
     let arn = fixture.machines.add("sweep", "tonight", &input, None);
     let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, T, "cdkd").unwrap();
     let chosen = ["Shop", "Blog"].map(|stack| {
-        json!({"stack": stack, "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {stack: T - 3 * DAY},
+        json!({"stack": stack, "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {stack: T - days(3)},
             "forecast": {"resources": 1, "waves": 1, "seconds": 1}})
     });
     let selection = json!({"recordVersion": RECORD_VERSION, "execution": arn, "chosen": chosen, "excluded": [], "warnings": []});
@@ -72,12 +72,12 @@ async fn the_notice_of_a_sweep_of_leftovers_counts_the_stacks_that_no_one_has_ke
     let fixture = Fixture::new();
     for stack in ["Shop", "Blog"] {
         let table = json!({"kind": "retained", "id": format!("{stack}/Orders"), "type": "AWS::DynamoDB::Table", "physicalId": stack,
-            "why": "", "leftAt": T - 3 * DAY, "runId": "1", "identifier": {}, "cause": "deletionPolicy"});
+            "why": "", "leftAt": T - days(3), "runId": "1", "identifier": {}, "cause": "deletionPolicy"});
         fixture.put(&format!("ebb/leftovers/cdkd/{stack}/us-east-1.json"), &json!({"version": 3, "entries": [table]}));
     }
     sweep(&fixture, 24, json!({"onlyLeftovers": true}));
     assert!(show(&fixture, "running").await.contains("The leftovers of 2 stacks will be deleted tomorrow"));
-    fixture.put("ebb/kept/cdkd/Blog/us-east-1.json", &json!(Kept::new(T + 2 * DAY, "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/Blog/us-east-1.json", &json!(Kept::new(T + days(2), "Ana", "demo", T)));
     assert!(show(&fixture, "running").await.contains("The leftovers of 1 stack will be deleted tomorrow"));
     save(&fixture, &["Orders"]).await;
     assert!(show(&fixture, "running").await.contains("Nothing is left to delete"));
@@ -132,7 +132,7 @@ async fn only_an_installation_for_other_accounts_is_healthy_without_a_bucket_but
 }
 
 fn deploy(fixture: &Fixture, stack: &str, resources: &[(&str, &str)]) {
-    let mut state = json!({"version": 9, "stackName": stack, "region": "us-east-1", "lastModified": T - DAY, "outputs": {}});
+    let mut state = json!({"version": 9, "stackName": stack, "region": "us-east-1", "lastModified": T - days(1), "outputs": {}});
     for (id, resource_type) in resources {
         state["resources"][id] = json!({"physicalId": id, "resourceType": resource_type, "dependencies": [], "properties": {}});
     }

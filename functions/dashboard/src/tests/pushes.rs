@@ -1,19 +1,20 @@
 //! What the list and the dashboard say about the pushes of the reference preview. It is Thursday, 13:31.
 
+use std::time::Duration;
+
 use ebb_api::list::{ListedStack, Next, Stacks};
 use ebb_api::query::Installation;
-use ebb_model::{End, Millis, run_id};
+use ebb_model::time::days;
+use ebb_model::{End, Instant, run_id};
 use ebb_render::list::needs_attention;
 use ebb_testing::reference::{self, API, DATA, WEB};
 use serde_json::{Value, json};
 
-use super::DAY;
 use super::forecast::really_chosen;
 use crate::testing::{Fixture, T, nightly};
 use crate::{StoredSchedule, query};
 
-const HOUR: Millis = DAY / 24;
-const TONIGHT: Millis = T - T % DAY + 22 * HOUR;
+const TONIGHT: Instant = Instant::from_millis(1_797_544_800_000);
 
 fn by_age() -> Value {
     json!({"name": "previews", "confirm": "previews", "select": {"names": ["Preview-*"], "olderThan": "3d"}})
@@ -25,7 +26,7 @@ fn by_name() -> Value {
 
 fn preview() -> Fixture {
     let fixture = Fixture::new();
-    reference::deploy(&fixture.bucket.memory, T - 4 * DAY);
+    reference::deploy(&fixture.bucket.memory, T - days(4));
     fixture
 }
 
@@ -38,8 +39,8 @@ async fn listed(fixture: &Fixture, stack: &str) -> ListedStack {
     all.stacks.into_iter().find(|row| row.stack == stack).unwrap()
 }
 
-fn hours_ago(at: Option<Millis>) -> u64 {
-    (T - at.unwrap()).div_ceil(HOUR)
+fn hours_ago(at: Option<Instant>) -> u64 {
+    ebb_model::time::rounded_up(T - at.unwrap(), Duration::from_hours(1))
 }
 
 #[tokio::test(start_paused = true)]
@@ -50,19 +51,19 @@ async fn the_list_has_the_date_from_which_the_sweep_counts_and_the_start_that_fo
         let mut slower = by_age();
         slower["select"]["olderThan"] = "14d".into();
         fixture.schedule([nightly(&by_age()), StoredSchedule { name: "lost-previews".into(), ..nightly(&slower) }]);
-        reference::push(&fixture.bucket.memory, push, T - hours * HOUR);
+        reference::push(&fixture.bucket.memory, push, T - Duration::from_hours(hours));
         let web = listed(&fixture, WEB).await;
         assert_eq!([hours_ago(web.last_push_at), hours_ago(web.last_modified)], [counted, 96], "{push}");
-        assert_eq!(web.goes_at(), Some(TONIGHT + days * DAY), "{push}");
-        assert!(really_chosen(&fixture, &by_age(), "before", TONIGHT + (days - 1) * DAY).await.is_empty());
-        assert_eq!(really_chosen(&fixture, &by_age(), "then", TONIGHT + days * DAY).await[0]["stack"], WEB);
+        assert_eq!(web.goes_at(), Some(TONIGHT + ebb_model::time::days(days)), "{push}");
+        assert!(really_chosen(&fixture, &by_age(), "before", TONIGHT + ebb_model::time::days(days - 1)).await.is_empty());
+        assert_eq!(really_chosen(&fixture, &by_age(), "then", TONIGHT + ebb_model::time::days(days)).await[0]["stack"], WEB);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_dashboard_shows_the_last_push_also_without_a_schedule() {
     let fixture = preview();
-    reference::push(&fixture.bucket.memory, "unchanged", T - 2 * HOUR - 60_000);
+    reference::push(&fixture.bucket.memory, "unchanged", T - Duration::from_hours(2) - Duration::from_mins(1));
     let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
     assert_eq!(page.matches("2 h ago").count(), 3, "{page}");
 }
@@ -79,7 +80,7 @@ async fn a_push_ends_the_announcement_of_a_sweep_by_age() {
         let input = json!({"noticeHours": 24, "request": request});
         let execution = fixture.machines.add("sweep", "tonight", &input, None);
         assert_eq!(really_chosen(&fixture, &input, "tonight", T).await.len(), 3);
-        reference::push(&fixture.bucket.memory, push, T + 1000);
+        reference::push(&fixture.bucket.memory, push, T + Duration::from_secs(1));
         for stack in [DATA, API, WEB] {
             assert_eq!(matches!(listed(&fixture, stack).await.next, Some(Next::Announced { .. })), !is_spared, "{push}");
         }
@@ -102,7 +103,7 @@ async fn an_unchanged_push_ends_the_attention_that_a_sweep_by_age_has_asked_for(
         let input = json!({"stack": WEB, "confirm": WEB, "region": "us-east-1"});
         fixture.machines.add("teardown", &format!("{sweep}-0.0-{WEB}"), &input, Some(end));
         assert!(needs_attention(&listed(&fixture, WEB).await));
-        reference::push(&fixture.bucket.memory, "unchanged", T + 100);
+        reference::push(&fixture.bucket.memory, "unchanged", T + Duration::from_millis(100));
         assert_eq!(needs_attention(&listed(&fixture, WEB).await), is_open);
     }
 }
@@ -116,7 +117,7 @@ async fn events_that_cannot_be_read_hide_no_deployment() {
     let before = listed(&fixture, WEB).await;
     assert!(before.last_push_at.is_some() && !before.last_teardown.unwrap().is_other_deployed);
 
-    reference::push(&fixture.bucket.memory, "unchanged", T + HOUR);
+    reference::push(&fixture.bucket.memory, "unchanged", T + Duration::from_hours(1));
     *fixture.bucket.rules.denied.lock().unwrap() = Some(".jsonl");
     let web = listed(&fixture, WEB).await;
     assert!(web.last_push_at.is_none() && web.last_teardown.unwrap().is_other_deployed);
@@ -128,7 +129,7 @@ async fn the_forecast_of_a_preview_waits_for_the_keep_of_one_stack() {
     fixture.schedule([nightly(&by_age())]);
     assert_eq!(listed(&fixture, WEB).await.goes_at(), Some(TONIGHT));
     keep(&fixture, DATA, 7).await;
-    assert_eq!(listed(&fixture, WEB).await.goes_at(), Some(TONIGHT + 7 * DAY));
+    assert_eq!(listed(&fixture, WEB).await.goes_at(), Some(TONIGHT + days(7)));
 }
 
 #[tokio::test(start_paused = true)]

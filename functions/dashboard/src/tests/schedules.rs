@@ -1,5 +1,7 @@
 //! The forecast of the list, and the check of a new schedule. It is 13:31, and `nightly` starts at 22:00.
 
+use std::time::Duration;
+
 use ebb_api::schedule::{Definition, Starts};
 use ebb_engine::Guardrails;
 use ebb_engine::keeps::Kept;
@@ -10,7 +12,6 @@ use serde_json::{Value, json};
 use crate::StoredSchedule;
 use crate::testing::{Fixture, T, nightly};
 
-const HOUR: u64 = 3_600_000;
 const TONIGHT: &str = "Teardown starts today at 22:00 UTC";
 
 fn sweep(select: Value) -> Value {
@@ -143,8 +144,8 @@ async fn no_stack_is_said_to_stay_if_the_schedules_cannot_be_read() {
 #[tokio::test(start_paused = true)]
 async fn a_keep_that_ends_before_the_start_does_not_hide_the_deletion() {
     let fixture = with_stacks(&["Short", "Long"]);
-    fixture.put("ebb/kept/cdkd/Short/us-east-1.json", &json!(Kept::new(T + HOUR, "Ana", "demo", T)));
-    fixture.put("ebb/kept/cdkd/Long/us-east-1.json", &json!(Kept::new(T + 24 * HOUR, "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/Short/us-east-1.json", &json!(Kept::new(T + Duration::from_hours(1), "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/Long/us-east-1.json", &json!(Kept::new(T + Duration::from_hours(24), "Ana", "demo", T)));
     fixture.schedule([nightly(&sweep(json!({"names": ["*"]})))]);
     let (short, long) = (row(&fixture, "Short").await, row(&fixture, "Long").await);
     assert!(short.contains("Is kept") && short.contains(TONIGHT), "{short}");
@@ -156,7 +157,7 @@ async fn a_locked_stack_can_be_kept_and_an_unreadable_one_says_so() {
     let fixture = with_stacks(&["Locked"]);
     fixture.put(
         "cdkd/Locked/us-east-1/lock.json",
-        &json!({"owner": "sam", "timestamp": T, "expiresAt": T + HOUR, "operation": "deploy"}),
+        &json!({"owner": "sam", "timestamp": T, "expiresAt": T + Duration::from_hours(1), "operation": "deploy"}),
     );
     fixture.bucket.memory.raw_put("cdkd/Broken/us-east-1/state.json", "{".to_owned());
     assert!(row(&fixture, "Locked").await.contains(">Keep<"));
@@ -211,7 +212,7 @@ async fn the_list_of_schedules_names_the_one_that_will_be_refused() {
     let fixture = Fixture::new();
     fixture.schedule([nightly(&sweep(json!({"names": ["*"]}))), nightly(&json!({"stack": "Shop"}))]);
     let listed = list(None, &fixture.deps).await.unwrap().schedules;
-    assert_eq!((listed[0].next_start, &listed[0].problem), (Some(T + 8 * HOUR + 29 * 60_000), &None));
+    assert_eq!((listed[0].next_start, &listed[0].problem), (Some(T + Duration::from_hours(8) + Duration::from_mins(29)), &None));
     assert!(listed[1].problem.as_ref().unwrap().contains("confirm"), "{listed:?}");
 }
 
@@ -231,7 +232,9 @@ async fn a_rate_that_exists_keeps_its_time_of_day() {
     let fixture = Fixture::new();
     let daily =
         Definition { expression: "rate(1 day)".into(), waits_first: true, ..nightly(&sweep(json!({"names": ["*"]}))).definition };
-    for (first, next_start) in [(None, T + 24 * HOUR), (Some(T - 50 * HOUR), T + 22 * HOUR)] {
+    for (first, next_start) in
+        [(None, T + Duration::from_hours(24)), (Some(T - Duration::from_hours(50)), T + Duration::from_hours(22))]
+    {
         let shown = preview(&Definition { first, ..daily.clone() }, &fixture.deps).await.unwrap();
         assert_eq!(shown.next_start, next_start);
     }

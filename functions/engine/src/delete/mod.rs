@@ -11,7 +11,7 @@ use ebb_model::provider::blockers::Checked;
 use ebb_model::provider::denial;
 use ebb_model::provider::progress::{PassingError, Protection};
 use ebb_model::{
-    CallbackContext, Code, Context, DeleteError, ErrorKind, FinalSnapshot, Millis, Preflight, Progress, Provider, Reason,
+    CallbackContext, Code, Context, DeleteError, ErrorKind, FinalSnapshot, Instant, Preflight, Progress, Provider, Reason,
     Resource, text,
 };
 
@@ -101,7 +101,7 @@ impl Call<'_> {
         let has_begun = context.requested_at.is_some() || context.provider.is_some();
         let can_differ = match registry::setting(&resource.resource_type) {
             Some(_) => ctx.parent_stays,
-            None => ctx.deployed_at > 0,
+            None => ctx.deployed_at.is_set(),
         };
         // A setting is deleted anyway if the run deletes what it is in.
         let is_remnant = resource.remnant.is_some() && registry::setting(&resource.resource_type).is_none();
@@ -168,8 +168,8 @@ impl Call<'_> {
 
 /// Turns a refusal for deletion protection into an error to retry, if the run has switched that protection off less than
 /// `SETTLES` ago. AWS may refuse a delete for a protection that was switched off a moment ago.
-fn after_removal(error: DeleteError, next: &CallbackContext, now: Millis) -> DeleteError {
-    let settles = |at: Millis| Duration::from_millis(now.saturating_sub(at)) < SETTLES;
+fn after_removal(error: DeleteError, next: &CallbackContext, now: Instant) -> DeleteError {
+    let settles = |at: Instant| now - at < SETTLES;
     match next.protection {
         Some(Protection::Removed { at, .. }) if error.kind == ErrorKind::Protected && settles(at) => {
             DeleteError { kind: ErrorKind::Retry { after: Duration::from_secs(3), give_up: None }, ..error }
@@ -206,7 +206,7 @@ fn retry(
     };
     let now = ctx.clock.now();
     let since = next.error.as_ref().filter(|last| last.reason == error.reason).map_or(now, |last| last.since);
-    let waited = Duration::from_millis(now.saturating_sub(since));
+    let waited = now - since;
     let message = match in_use_by.filter(|by| !by.is_empty()) {
         Some(by) => format!("in use by {}", text::first(by, 5, ", ")),
         None => error.message.clone(),
@@ -218,7 +218,7 @@ fn retry(
         let message = format!("{message} (for {} s)", waited.as_secs());
         return Err(DeleteError { kind: ErrorKind::Fatal, message, ..error });
     }
-    let until = give_up.map(|own| since.saturating_add(limit(own).as_secs().saturating_mul(1000)));
+    let until = give_up.map(|own| since + Duration::from_secs(limit(own).as_secs()));
     next.error = Some(PassingError { in_use: in_use_by.is_some(), reason: error.reason, since, remedy: error.remedy, until });
     // The delay is a tenth of the time since the first error, at most a minute, and at least what the provider asks for.
     Ok(Progress::in_progress(after.max((waited / 10).min(Duration::from_secs(60))), message))

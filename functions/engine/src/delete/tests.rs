@@ -5,12 +5,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use async_trait::async_trait;
 use ebb_model::provider::blockers::{Identity, Inventory, Recorded};
 use ebb_model::provider::progress::Protection;
-use ebb_model::{Clock, Current, Fence, ProvisionedBy, Reason, Run};
+use ebb_model::{Clock, Current, Fence, Instant, ProvisionedBy, Reason, Run};
 use serde_json::json;
 
 use super::*;
 
-const T: Millis = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 const PROTECTED: &str = "deletion protection is on";
 
 /// A provider that answers each call as the test says, and records the calls.
@@ -66,8 +66,8 @@ struct At(AtomicU64);
 
 #[async_trait]
 impl Clock for At {
-    fn now(&self) -> Millis {
-        self.0.load(Ordering::SeqCst)
+    fn now(&self) -> Instant {
+        Instant::from_millis(self.0.load(Ordering::SeqCst))
     }
     async fn sleep(&self, _: Duration) {}
 }
@@ -92,7 +92,7 @@ struct Bench {
     clock: At,
     context: CallbackContext,
     /// When the state was written.
-    deployed_at: Millis,
+    deployed_at: Instant,
     parent_stays: bool,
     protection_stays: bool,
 }
@@ -124,9 +124,9 @@ impl Bench {
             provider: Scripted::default(),
             resource,
             run,
-            clock: At(AtomicU64::new(T)),
+            clock: At(AtomicU64::new(T.as_millis())),
             context: CallbackContext::default(),
-            deployed_at: 0,
+            deployed_at: Instant::EPOCH,
             parent_stays: false,
             protection_stays: false,
         }
@@ -155,7 +155,7 @@ impl Bench {
             callback_context,
             fence: &Open,
             clock,
-            soft_deadline: Millis::MAX,
+            soft_deadline: Instant::MAX,
         }
     }
 
@@ -363,7 +363,7 @@ fn a_preflight_check_that_fails_is_repeated_only_if_the_error_can_pass() {
 
 /// Another resource with the recorded name, found in a comparison.
 fn created_again() -> Option<Result<Current, DeleteError>> {
-    Some(Ok(Current::created(Some(T + 7_200_000))))
+    Some(Ok(Current::created(Some(T + Duration::from_hours(2)))))
 }
 
 #[test]

@@ -43,6 +43,7 @@ impl Guardrails {
 
 #[cfg(test)]
 mod tests {
+    use ebb_model::Instant;
     use serde_json::json;
 
     use super::super::tests::guardrails;
@@ -71,7 +72,9 @@ mod tests {
             let input =
                 json!({"name": "n", "confirm": "n", "select": select, "deleteData": true, "deleteRetained": deletes_retained});
             let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:n";
-            let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), execution, 1, "cdkd").unwrap();
+            let sweep =
+                Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), execution, Instant::from_millis(1), "cdkd")
+                    .unwrap();
             let refusal = guardrails(variables)
                 .unwrap()
                 .check_reach(sweep.name_patterns(), &sweep.options)

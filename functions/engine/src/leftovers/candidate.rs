@@ -1,7 +1,7 @@
 //! Says how a run asks AWS about a [candidate](ebb_model::cdkd::history), and what it does with the answer.
 
 use ebb_model::cdkd::history::LastSeen;
-use ebb_model::{Millis, ResourceId, Row, Run, text};
+use ebb_model::{Instant, ResourceId, Row, Run, text};
 
 use crate::marks::key_name;
 use crate::stored::list::{Entry, Kind};
@@ -130,9 +130,9 @@ impl Entry {
 
     /// Returns the time at which the leftover's stack stopped recording it. A candidate is listed long after that, and another
     /// stack may have had it in between.
-    pub fn left_state_at(&self) -> Millis {
+    pub fn left_state_at(&self) -> Instant {
         match &self.facts.identifier {
-            Some(identifier) if self.facts.was_candidate && identifier.created_before > 0 => identifier.created_before,
+            Some(identifier) if self.facts.was_candidate && identifier.created_before.is_set() => identifier.created_before,
             _ => self.left_at,
         }
     }

@@ -1,8 +1,9 @@
 //! Says what an entry of a list stands for, and merges it with a later entry for the same resource.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::id_case::is_same_id;
@@ -10,19 +11,19 @@ use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::unique_id::differ;
 use ebb_model::log_groups::LOG_GROUP;
+use ebb_model::time::days;
 
 use crate::same::{Known, Sameness, main_type};
 use crate::stored::list::{Entry, Facts, Kind, LeftBy, Undeployed};
 use crate::stored::mark::{Holder, HolderKind};
 
-const DAY: Millis = 86_400_000;
 /// AWS deletes a key at the latest after this time.
-const LONGEST_WAITING_PERIOD: Millis = 30 * DAY;
+const LONGEST_WAITING_PERIOD: Duration = days(30);
 
 impl Entry {
     /// Says whether people still need to see the entry: no one has dismissed it, and it is no key whose waiting period is over.
-    pub fn is_open(&self, now: Millis) -> bool {
-        let is_over = self.kind == Kind::PendingDeletion && now > self.left_at.saturating_add(LONGEST_WAITING_PERIOD);
+    pub fn is_open(&self, now: Instant) -> bool {
+        let is_over = self.kind == Kind::PendingDeletion && now > self.left_at + LONGEST_WAITING_PERIOD;
         !self.dismissed && !is_over
     }
 

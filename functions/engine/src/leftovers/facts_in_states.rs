@@ -8,7 +8,7 @@ use ebb_model::cdkd::identity::{Hash, identity_hashes};
 use ebb_model::cdkd::kms::key_id;
 use ebb_model::cdkd::state::{Proof, bare_row};
 use ebb_model::provider::snapshot;
-use ebb_model::{Code, Millis, ProvisionedBy, Row, Scope, is_masked, text};
+use ebb_model::{Code, Instant, ProvisionedBy, Row, Scope, is_masked, text};
 use serde_json::Map;
 
 use super::parts::wholes;
@@ -80,7 +80,7 @@ fn plain_id(row: &Row) -> Option<&str> {
 
 /// Returns what a later run needs to address and recognise the resource. Returns `None` if Ebb cannot delete the resource, or if
 /// it has no proof that the resource was the stack's own.
-pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option<Identifier> {
+pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Instant) -> Option<Identifier> {
     let (name, id) = (row.resource_type.as_str(), plain_id(row)?);
     let is_deletable = matches!(ebb_catalog::find(name).method, Method::Provider | Method::CloudControl)
         && ebb_catalog::cannot_delete(name).is_none();
@@ -108,8 +108,8 @@ pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option
         by_cloud_control: row.provisioned_by == ProvisionedBy::CloudControl,
         created_before: match name {
             // S3 moves the date of a bucket when the teardown removes its policy. AWS makes its own log groups again.
-            "AWS::S3::Bucket" => 0,
-            "AWS::Logs::LogGroup" if id.starts_with("/aws/") => 0,
+            "AWS::S3::Bucket" => Instant::EPOCH,
+            "AWS::Logs::LogGroup" if id.starts_with("/aws/") => Instant::EPOCH,
             _ => row.remnant.as_ref().and_then(|remnant| remnant.recorded_at).unwrap_or(deployed_at),
         },
         unique_id: unique_id(row),
@@ -142,7 +142,7 @@ mod tests {
         let host = "shop.cluster-abcdefgh.us-east-1.rds.amazonaws.com";
         let mut cluster = bare_row("Db", "AWS::RDS::DBCluster", "shop");
         cluster.attributes = json!({"Endpoint.Address": host, "Endpoint.Port": "5432"}).as_object().unwrap().clone();
-        let addresses = identifier(&cluster, "us-east-1", 0).unwrap().addresses;
+        let addresses = identifier(&cluster, "us-east-1", Instant::EPOCH).unwrap().addresses;
         assert_eq!(addresses, BTreeMap::from([("Endpoint.Address".to_owned(), host.to_owned())]));
     }
 }

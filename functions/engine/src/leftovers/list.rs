@@ -1,14 +1,16 @@
 //! Changes a list of leftovers: for what a run has left or deleted, and for a person's choices.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
+use ebb_model::time::days;
 
 use super::Update;
 use crate::stored::list::{Entry, Kind, LeftBy, List};
 
 /// After this time no call of an entry's run can come any more, which would add it again.
-const RUN_IS_OVER: Millis = 7 * 86_400_000;
+const RUN_IS_OVER: Duration = days(7);
 
 impl List {
     /// Says whether an entry needs attention, as far as the list tells.
@@ -17,12 +19,12 @@ impl List {
     }
 
     /// Returns the entries that people still need to see.
-    pub fn open(&self, now: Millis) -> impl Iterator<Item = &Entry> {
+    pub fn open(&self, now: Instant) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(move |entry| entry.is_open(now))
     }
 
     /// Adds what a run has left, and removes what it has deleted. Applying the same update again changes nothing.
-    pub fn apply(&mut self, update: &Update, now: Millis) {
+    pub fn apply(&mut self, update: &Update, now: Instant) {
         // After a teardown in part, the resources with the tag may be gone.
         let last_owner = self.entries.iter().max_by_key(|entry| &entry.run_id).and_then(|entry| entry.owner.clone());
         // IDs of runs sort by time. A late call of an old run does not undo what a newer one wrote.
@@ -67,7 +69,7 @@ impl List {
     }
 
     /// Dismisses the entries that `is_meant` chooses.
-    pub fn dismiss(&mut self, is_meant: impl Fn(&Entry) -> bool, now: Millis) {
+    pub fn dismiss(&mut self, is_meant: impl Fn(&Entry) -> bool, now: Instant) {
         self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.dismissed = true);
         self.end_calls_for_keys();
         self.drop_closed(now);
@@ -112,18 +114,18 @@ impl List {
     }
 
     /// Removes the entries of keys that AWS has deleted by now, and the dismissed ones that hold nothing and would never end.
-    pub fn drop_closed(&mut self, now: Millis) {
+    pub fn drop_closed(&mut self, now: Instant) {
         self.entries.retain(|entry| !is_closed(entry, now));
     }
 
     /// Says whether [`List::drop_closed`] would remove an entry.
-    pub fn has_closed(&self, now: Millis) -> bool {
+    pub fn has_closed(&self, now: Instant) -> bool {
         self.entries.iter().any(|entry| is_closed(entry, now))
     }
 }
 
-fn is_closed(entry: &Entry, now: Millis) -> bool {
+fn is_closed(entry: &Entry, now: Instant) -> bool {
     let holds_nothing = entry.ends_only_by_dismissal() && !ebb_catalog::parts::is_store(&entry.resource_type);
     let can_close = entry.kind == Kind::PendingDeletion || entry.is_begun_create() || holds_nothing;
-    can_close && !entry.is_open(now) && now >= entry.left_at.saturating_add(RUN_IS_OVER)
+    can_close && !entry.is_open(now) && now >= entry.left_at + RUN_IS_OVER
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use ebb_model::cdkd::history::{Made, Unrecorded};
 use ebb_model::log_groups::written_by;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Code, Millis, Run};
+use ebb_model::{Code, Instant, Run};
 
 use super::WhyEntryStays;
 use crate::stored::list::{Entry, Kind, LeftBy};
@@ -84,7 +84,7 @@ impl Entry {
     }
 
     /// Says whether `created_at`, the date that AWS gives for the leftover, completes the proof for these dates.
-    pub fn is_dated_within(&self, within: MadeWithin, created_at: Option<Millis>) -> bool {
+    pub fn is_dated_within(&self, within: MadeWithin, created_at: Option<Instant>) -> bool {
         let Some(made) = self.made_within(within) else { return false };
         match created_at {
             // AWS makes a log group at its first line, which can come long after the deployment of its writer.

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::request::OnlyLeftovers;
 use ebb_model::time::words;
-use ebb_model::{Millis, Options, Run, text};
+use ebb_model::{Instant, Options, Run, text};
 use serde_json::json;
 
 use crate::stored::list::{Entry, LeftBy, Notes, RefusedByAws, Stuck};
@@ -27,7 +27,7 @@ impl UseChange {
         (noted.used_by != *users).then(|| UseChange { begun: users - &noted.used_by, ended: &noted.used_by - users })
     }
 
-    pub(super) fn apply(&self, notes: &mut Notes, now: Millis) {
+    pub(super) fn apply(&self, notes: &mut Notes, now: Instant) {
         let was_used = !notes.used_by.is_empty();
         notes.used_by = &(&notes.used_by - &self.ended) | &self.begun;
         if !notes.used_by.is_empty() {
@@ -63,8 +63,8 @@ impl Entry {
     }
 
     /// Returns when the leftover's time to undo has last begun.
-    pub fn last_wanted(&self) -> Millis {
-        self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(0).max(self.left_at)
+    pub fn last_wanted(&self) -> Instant {
+        self.notes.unused_since.max(self.notes.wanted_at).unwrap_or(Instant::EPOCH).max(self.left_at)
     }
 
     /// Says whether the request asks for an age, and a state has needed the leftover within that time.
@@ -111,12 +111,15 @@ mod tests {
             releases.filter_map(|release| fs::read(release.unwrap().path().join("lists/list-4.json")).ok()).next().unwrap();
         let list = migrate::leftovers(&body).unwrap();
         assert_eq!(json!(list), serde_json::from_slice::<serde_json::Value>(&body).unwrap());
-        let young = |before: Millis| {
+        let young = |before: Instant| {
             let options = Options { only_leftovers: Some(OnlyLeftovers::Before(before)), ..Options::default() };
-            let run = Run { options, timestamp: 1_799_000_000_000, ..Run::default() };
+            let run = Run { options, timestamp: Instant::from_millis(1_799_000_000_000), ..Run::default() };
             Vec::from_iter(list.entries.iter().filter(|entry| entry.too_young(&run).is_some()).map(|entry| &*entry.physical_id))
         };
-        assert_eq!((young(1_794_000_000_000), young(1_796_000_000_000)), (vec!["orders", "carts"], vec!["orders"]));
+        assert_eq!(
+            (young(Instant::from_millis(1_794_000_000_000)), young(Instant::from_millis(1_796_000_000_000))),
+            (vec!["orders", "carts"], vec!["orders"])
+        );
     }
 
     #[test]
@@ -125,10 +128,10 @@ mod tests {
             |states: &[&str]| Notes { used_by: states.iter().map(|state| (*state).to_owned()).collect(), ..Notes::default() };
         let ended = UseChange::detect(&by(&["Staging"]), &BTreeSet::new()).unwrap();
         let (mut shared, mut alone) = (by(&["Prod", "Staging"]), by(&["Staging"]));
-        ended.apply(&mut shared, 5);
+        ended.apply(&mut shared, Instant::from_millis(5));
         assert_eq!(shared, by(&["Prod"]));
-        ended.apply(&mut alone, 5);
-        ended.apply(&mut alone, 9);
-        assert_eq!(alone, Notes { unused_since: Some(5), ..Notes::default() });
+        ended.apply(&mut alone, Instant::from_millis(5));
+        ended.apply(&mut alone, Instant::from_millis(9));
+        assert_eq!(alone, Notes { unused_since: Some(Instant::from_millis(5)), ..Notes::default() });
     }
 }

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
-use ebb_model::{Code, Millis, Options, Run};
+use ebb_model::{Code, Instant, Options, Run};
 use serde::{Deserialize, Serialize};
 
 use super::Sort;
@@ -71,7 +71,7 @@ pub struct Remainder {
 }
 
 /// Returns what remains of the list, each with its standing for a pull request with these dates.
-pub fn sort_remains(list: &List, within: MadeWithin, now: Millis) -> Vec<Remainder> {
+pub fn sort_remains(list: &List, within: MadeWithin, now: Instant) -> Vec<Remainder> {
     let run = Run { options: options_for(within), timestamp: now, ..Run::default() };
     let entries = Vec::from_iter(list.entries.iter().filter(|entry| entry.dismissed || entry.is_open(now)));
     let mut standings = Vec::from_iter(entries.iter().map(|entry| own_standing(entry, &run, within)));

@@ -1,12 +1,13 @@
 //! Turns an entry into a resource of a run, and says whether a request lets the run delete it.
 
 use std::borrow::Cow;
+use std::time::Duration;
 
 use ebb_catalog::{Method, copies, is_kms_key};
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::LastSeen;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
-use ebb_model::{Code, Millis, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, Scope, text};
+use ebb_model::{Code, Policy, ProvisionedBy, RequestOption, ResourceId, Row, Run, Scope, text};
 use serde_json::{Map, Value, json};
 
 use super::Lives;
@@ -14,7 +15,7 @@ use crate::graph::fate::spared_by_type;
 use crate::stored::list::{Entry, Kind, LeftBy, SavedRow};
 
 /// A function can still write logs for some minutes after its delete, and AWS then makes the group.
-const LATE_LOGS: Millis = 10 * 60_000;
+const LATE_LOGS: Duration = Duration::from_mins(10);
 
 const WAITING_PERIOD: &str = "PendingWindowInDays";
 /// A leftover key waits the longest time that AWS allows, so never less than its template said.
@@ -132,8 +133,8 @@ impl Entry {
         let (resource_type, physical_id) = self.address().unwrap_or(unaddressed);
         let identifier = self.facts.identifier.clone().unwrap_or_default();
         let recorded_at = match self.kind {
-            Kind::LogGroup => self.left_at.saturating_add(LATE_LOGS),
-            _ if identifier.created_before > 0 => identifier.created_before,
+            Kind::LogGroup => self.left_at + LATE_LOGS,
+            _ if identifier.created_before.is_set() => identifier.created_before,
             _ => self.left_at,
         };
         let proof = match self.kind == Kind::Backups || Remnant::has_unique_id(resource_type) {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::provider::progress::FinalSnapshot;
-use ebb_model::time::duration::DAY;
+use ebb_model::time::days;
 use ebb_model::{Code, Preflight, Scope, text};
 
 use super::link::{resource_link, snapshot_link};
@@ -218,9 +218,9 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
     }
     if kind == Kind::PendingDeletion
         && let Some(row) = resource
-        && let Some(days) = record.traces.waiting_days.get(id)
+        && let Some(&waiting) = record.traces.waiting_days.get(id)
     {
-        facts.aws_deletes_at = Some(row.delete.started_at.max(record.started_at) + days * DAY);
+        facts.aws_deletes_at = Some(row.delete.started_at.max(record.started_at) + days(waiting));
     }
     let construct_path = resource.and_then(|row| row.construct_path.as_deref()).map(text::display);
     Entry {

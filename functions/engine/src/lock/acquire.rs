@@ -1,7 +1,7 @@
 //! Takes a lock: creates it, recognises a lock that is ours already, and replaces an expired one with a conditional delete and
 //! a create. It never waits for a lock, never overwrites one, and never deletes without a condition.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::contention::{Contention, ContentionReason};
 use super::{Identity, LockBody, LockInfo, LockRequest, Machine, REREADS, Reading, Reply, Transition, jittered};
@@ -50,7 +50,7 @@ enum At {
 #[must_use]
 pub enum Acquired {
     Held {
-        expires_at: Millis,
+        expires_at: Instant,
         acquired_by: AcquiredBy,
     },
     /// Another holder has the lock: `LockHeld`.
@@ -118,7 +118,7 @@ impl LockError {
 }
 
 impl Acquire {
-    pub fn new(identity: Identity, now: Millis) -> Self {
+    pub fn new(identity: Identity, now: Instant) -> Self {
         Acquire {
             sent: LockBody::open(&identity, now),
             me: identity,
@@ -139,7 +139,7 @@ impl Acquire {
     }
 
     /// Continues by creating the lock, with a lease from `now`.
-    fn create(mut self, now: Millis) -> Transition<Self, Acquired> {
+    fn create(mut self, now: Instant) -> Transition<Self, Acquired> {
         self.sent = LockBody::open(&self.me, now);
         self.go(At::Create)
     }
@@ -155,7 +155,7 @@ impl Acquire {
     }
 
     /// Decides what to do about the lock that exists.
-    fn classify(mut self, body: &[u8], etag: Option<String>, date: Option<Millis>, now: Millis) -> Transition<Self, Acquired> {
+    fn classify(mut self, body: &[u8], etag: Option<String>, date: Option<Instant>, now: Instant) -> Transition<Self, Acquired> {
         let info = match Reading::parse(body) {
             Reading::Unparseable => return failed(LockError::Unparseable),
             Reading::NotAnObject => return contended(ContentionReason::NotAnObject, None),
@@ -199,7 +199,7 @@ impl Machine for Acquire {
         }
     }
 
-    fn on_reply(self, reply: Reply, now: Millis) -> Transition<Self, Acquired> {
+    fn on_reply(self, reply: Reply, now: Instant) -> Transition<Self, Acquired> {
         match (self.at.clone(), reply) {
             (At::Create | At::Rewrite { .. }, Reply::Written) => self.held(),
             (At::Create, Reply::Precondition | Reply::Unknown) => self.go(At::Read),
@@ -239,6 +239,8 @@ fn contended(reason: ContentionReason, info: Option<LockInfo>) -> Transition<Acq
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
     use super::super::{LockBody, TTL};
     use super::Acquired::{Contended, Failed, Held, Lost};
@@ -246,7 +248,7 @@ mod tests {
 
     /// Runs an acquire that began a second ago, so that its next write differs from the first.
     fn acquire(replies: Vec<Reply>) -> (String, Acquired) {
-        let (requests, verdict) = play(Acquire::new(me(), T - 1000), replies);
+        let (requests, verdict) = play(Acquire::new(me(), T - Duration::from_secs(1)), replies);
         (requests.clone(), verdict.unwrap_or_else(|| panic!("not decided after {requests}")))
     }
 
@@ -261,7 +263,7 @@ mod tests {
         }
     }
 
-    fn created(at: Millis) -> Acquired {
+    fn created(at: Instant) -> Acquired {
         Held { expires_at: at + TTL, acquired_by: AcquiredBy::Created }
     }
 
@@ -270,20 +272,23 @@ mod tests {
     }
 
     fn from() -> LockInfo {
-        super::super::testing::info(&format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{T},"operation":"deploy"}}"#))
+        super::super::testing::info(&format!(
+            r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#,
+            T.as_millis()
+        ))
     }
 
     use Reply::*;
 
     #[test]
     fn creates_the_lock_if_none_exists() {
-        expect(vec![Written], "create", created(T - 1000));
+        expect(vec![Written], "create", created(T - Duration::from_secs(1)));
     }
 
     #[test]
     fn a_lock_that_another_run_holds_is_contended() {
-        contended_for(vec![Precondition, theirs(T + 1, T)], "create get", ContentionReason::Held);
-        contended_for(vec![Precondition, theirs(T, T - 1)], "create get", ContentionReason::Held);
+        contended_for(vec![Precondition, theirs(T + Duration::from_millis(1), T)], "create get", ContentionReason::Held);
+        contended_for(vec![Precondition, theirs(T, T - Duration::from_millis(1))], "create get", ContentionReason::Held);
     }
 
     #[test]
@@ -311,11 +316,11 @@ mod tests {
 
     #[test]
     fn after_a_lost_reply_the_lock_is_read() {
-        expect(vec![Unknown, ours(T - 1000 + TTL)], "create get", created(T - 1000));
-        contended_for(vec![Unknown, theirs(T + 1, T)], "create get", ContentionReason::Held);
+        expect(vec![Unknown, ours(T - Duration::from_secs(1) + TTL)], "create get", created(T - Duration::from_secs(1)));
+        contended_for(vec![Unknown, theirs(T + Duration::from_millis(1), T)], "create get", ContentionReason::Held);
         expect(vec![Unknown, Missing, Written], "create get create", created(T));
         // The SDK sent the request again after a lost reply and got 412.
-        expect(vec![Precondition, ours(T - 1000 + TTL)], "create get", created(T - 1000));
+        expect(vec![Precondition, ours(T - Duration::from_secs(1) + TTL)], "create get", created(T - Duration::from_secs(1)));
     }
 
     #[test]
@@ -342,22 +347,30 @@ mod tests {
     #[test]
     fn our_own_open_lock_is_renewed_and_held() {
         let held = Held { expires_at: T + TTL, acquired_by: AcquiredBy::Ours };
-        for end in [T + 60_000, T, 0] {
+        for end in [T + Duration::from_mins(1), T, Instant::EPOCH] {
             expect(vec![Precondition, ours(end), Written], "create get put", held.clone());
         }
-        expect(vec![Precondition, ours(0), Precondition, ours(5), Written], "create get put get put", held.clone());
-        expect(vec![Precondition, ours(0), Unknown, ours(T + TTL)], "create get put get", held);
-        let changing = [Precondition, ours(0)].into_iter().cycle().take(10).collect();
+        expect(
+            vec![Precondition, ours(Instant::EPOCH), Precondition, ours(Instant::from_millis(5)), Written],
+            "create get put get put",
+            held.clone(),
+        );
+        expect(vec![Precondition, ours(Instant::EPOCH), Unknown, ours(T + TTL)], "create get put get", held);
+        let changing = [Precondition, ours(Instant::EPOCH)].into_iter().cycle().take(10).collect();
         expect(changing, "create get put get put get put get put get", Failed(LockError::KeepsChanging));
     }
 
     #[test]
     fn our_lock_is_lost_if_it_is_closed_or_deleted() {
         expect(vec![Precondition, ours_closed()], "create get", Lost);
-        expect(vec![Precondition, ours(0), Missing], "create get put", Lost);
-        expect(vec![Precondition, ours(0), Precondition, Missing], "create get put get", Lost);
-        expect(vec![Precondition, ours(0), Precondition, theirs(T + 1, T)], "create get put get", Lost);
-        expect(vec![Precondition, ours(0), Precondition, ours_closed()], "create get put get", Lost);
+        expect(vec![Precondition, ours(Instant::EPOCH), Missing], "create get put", Lost);
+        expect(vec![Precondition, ours(Instant::EPOCH), Precondition, Missing], "create get put get", Lost);
+        expect(
+            vec![Precondition, ours(Instant::EPOCH), Precondition, theirs(T + Duration::from_millis(1), T)],
+            "create get put get",
+            Lost,
+        );
+        expect(vec![Precondition, ours(Instant::EPOCH), Precondition, ours_closed()], "create get put get", Lost);
     }
 
     #[test]
@@ -408,7 +421,11 @@ mod tests {
     fn after_the_delete_another_run_may_take_the_lock_first() {
         let upto = |reply| vec![Precondition, expired(), Idle, Deleted, reply];
         let with = |reply, then| vec![Precondition, expired(), Idle, Deleted, reply, then];
-        contended_for(with(Precondition, theirs(T + 1, T)), "create get ask delete create get", ContentionReason::Raced);
+        contended_for(
+            with(Precondition, theirs(T + Duration::from_millis(1), T)),
+            "create get ask delete create get",
+            ContentionReason::Raced,
+        );
         contended_for(with(Precondition, expired()), "create get ask delete create get", ContentionReason::Raced);
         contended_for(with(Precondition, Missing), "create get ask delete create get", ContentionReason::Raced);
         expect(upto(Unavailable), "create get ask delete create", Failed(LockError::Unavailable));

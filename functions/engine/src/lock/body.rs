@@ -1,7 +1,9 @@
 //! The content of `lock.json`: what Ebb writes, and how it reads the bytes of others, which it does not trust.
 
+use std::time::Duration;
+
 use ebb_model::request::flags::verbatim;
-use ebb_model::{Millis, Run, text};
+use ebb_model::{Instant, Run, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -12,7 +14,7 @@ use crate::lock::{CLOSE_LEASE, CLOSED, OPEN, TTL};
 pub struct Identity {
     pub owner: String,
     /// The execution's start.
-    pub timestamp: Millis,
+    pub timestamp: Instant,
 }
 
 impl Identity {
@@ -30,22 +32,22 @@ pub(crate) const LOCKED: &str = "the stack is locked by";
 pub struct LockBody {
     pub owner: String,
     /// When the holder's execution started; constant over renewals.
-    pub timestamp: Millis,
-    pub expires_at: Millis,
+    pub timestamp: Instant,
+    pub expires_at: Instant,
     /// [`OPEN`] or [`CLOSED`].
     pub operation: &'static str,
 }
 
 impl LockBody {
     /// Returns an open lock with a full lease from `now`.
-    pub fn open(identity: &Identity, now: Millis) -> Self {
+    pub fn open(identity: &Identity, now: Instant) -> Self {
         let Identity { owner, timestamp } = identity.clone();
-        LockBody { owner, timestamp, expires_at: now.saturating_add(TTL), operation: OPEN }
+        LockBody { owner, timestamp, expires_at: now + TTL, operation: OPEN }
     }
 
     /// A closed lock. It expires soon, and never later than the open one.
-    pub fn closed(identity: &Identity, lease: Option<Millis>, now: Millis) -> Self {
-        let latest = now.saturating_add(CLOSE_LEASE);
+    pub fn closed(identity: &Identity, lease: Option<Instant>, now: Instant) -> Self {
+        let latest = now + CLOSE_LEASE;
         LockBody { expires_at: lease.map_or(latest, |at| at.min(latest)), operation: CLOSED, ..LockBody::open(identity, now) }
     }
 
@@ -70,9 +72,9 @@ pub struct LockInfo {
     pub owner: String,
     /// Whether `owner` is a text.
     pub named: bool,
-    pub timestamp: Option<Millis>,
+    pub timestamp: Option<Instant>,
     /// When the lease ends; `None` when that is not a finite number.
-    pub expires_at: Option<Millis>,
+    pub expires_at: Option<Instant>,
     pub operation: String,
 }
 
@@ -94,7 +96,7 @@ impl Reading {
     }
 
     /// Whether a teardown of the stack is running. `date` is when the bucket answered.
-    pub fn is_of_a_teardown(&self, now: Millis, date: Option<Millis>) -> bool {
+    pub fn is_of_a_teardown(&self, now: Instant, date: Option<Instant>) -> bool {
         matches!(self, Reading::Lock(lock) if lock.is_open() && !lock.expired(now, date))
     }
 }
@@ -131,28 +133,34 @@ impl LockInfo {
     /// Whether the lease of another holder has ended. The local clock and the bucket's clock must agree, so that a fast local
     /// clock does not end a lease early. Without a `Date` from the bucket, the local clock must be a whole lease past the end.
     /// A lease without a finite end has ended, as for cdkd.
-    pub fn expired(&self, now: Millis, date: Option<Millis>) -> bool {
+    pub fn expired(&self, now: Instant, date: Option<Instant>) -> bool {
         let Some(end) = self.expires_at else { return true };
         match date {
             Some(date) => now >= end && date >= end,
-            None => now >= end.saturating_add(TTL),
+            None => now >= end + TTL,
         }
     }
 
     /// How long the lease still lasts, by the later of the two clocks.
-    pub(crate) fn lease_left(&self, now: Millis, date: Option<Millis>) -> Millis {
-        self.expires_at.unwrap_or(0).saturating_sub(now.max(date.unwrap_or(0)))
+    pub(crate) fn lease_left(&self, now: Instant, date: Option<Instant>) -> Duration {
+        self.expires_at.unwrap_or(Instant::EPOCH) - now.max(date.unwrap_or(Instant::EPOCH))
     }
 }
 
 /// A whole number of milliseconds, also when it is written as `1765000000000.0`.
-fn whole(value: &Value) -> Option<Millis> {
-    value.as_u64().or_else(|| value.as_f64().filter(|n| n.fract() == 0.0 && *n >= 0.0).map(|n| n as Millis))
+fn whole(value: &Value) -> Option<Instant> {
+    value
+        .as_u64()
+        .or_else(|| value.as_f64().filter(|n| n.fract() == 0.0 && *n >= 0.0).map(|n| n as u64))
+        .map(Instant::from_millis)
 }
 
 /// Any number as a time, rounded up, so that no lease ends early. A time before 1970 becomes 0.
-fn instant(value: &Value) -> Option<Millis> {
-    value.as_u64().or_else(|| value.as_f64().filter(|n| n.is_finite()).map(|n| n.max(0.0).ceil() as Millis))
+fn instant(value: &Value) -> Option<Instant> {
+    value
+        .as_u64()
+        .or_else(|| value.as_f64().filter(|n| n.is_finite()).map(|n| n.max(0.0).ceil() as u64))
+        .map(Instant::from_millis)
 }
 
 #[cfg(test)]
@@ -178,24 +186,24 @@ mod tests {
         for end in ["null", "\"1765001800000\"", "[]", "{}", "true"] {
             let lock = info(&format!(r#"{{"owner":"x","timestamp":1,"expiresAt":{end}}}"#));
             assert_eq!(lock.expires_at, None, "{end}");
-            assert!(lock.expired(0, None), "{end}");
+            assert!(lock.expired(Instant::EPOCH, None), "{end}");
         }
-        assert!(info("{}").expired(0, Some(0)));
-        assert_eq!(info(r#"{"expiresAt":-5}"#).expires_at, Some(0));
-        assert_eq!(info(r#"{"expiresAt":1.2}"#).expires_at, Some(2));
+        assert!(info("{}").expired(Instant::EPOCH, Some(Instant::EPOCH)));
+        assert_eq!(info(r#"{"expiresAt":-5}"#).expires_at, Some(Instant::EPOCH));
+        assert_eq!(info(r#"{"expiresAt":1.2}"#).expires_at, Some(Instant::from_millis(2)));
     }
 
     #[test]
     fn both_clocks_must_agree_that_a_lease_has_ended() {
-        let lock = info(&format!(r#"{{"owner":"x","timestamp":1,"expiresAt":{T}}}"#));
+        let lock = info(&format!(r#"{{"owner":"x","timestamp":1,"expiresAt":{}}}"#, T.as_millis()));
         for (now, date, over) in [
             (T, Some(T), true),
-            (T - 1, Some(T), false),
-            (T, Some(T - 1), false),
-            (T + TTL - 1, None, false),
+            (T - Duration::from_millis(1), Some(T), false),
+            (T, Some(T - Duration::from_millis(1)), false),
+            (T + TTL - Duration::from_millis(1), None, false),
             (T + TTL, None, true),
         ] {
-            assert_eq!(lock.expired(now, date), over, "{now} {date:?}");
+            assert_eq!(lock.expired(now, date), over, "{now:?} {date:?}");
         }
     }
 
@@ -208,7 +216,7 @@ mod tests {
         assert!(!mine(r#""ebb@1:r/m/n""#, r#""1765000000000""#));
         assert!(!mine(r#""ebb@1:r/m/other""#, "1765000000000"));
         assert!(!mine("{}", "1765000000000"));
-        let kind = Identity { owner: "an object".into(), timestamp: 1 };
+        let kind = Identity { owner: "an object".into(), timestamp: Instant::from_millis(1) };
         assert!(!info(r#"{"owner":{},"timestamp":1}"#).is(&kind), "the name of a type is no owner");
     }
 
@@ -226,7 +234,7 @@ mod tests {
     fn a_close_never_lengthens_the_lease() {
         let end = |lease| LockBody::closed(&me(), lease, T).expires_at;
         assert_eq!(end(Some(T + TTL)), T + CLOSE_LEASE);
-        assert_eq!(end(Some(T + 7)), T + 7);
+        assert_eq!(end(Some(T + Duration::from_millis(7))), T + Duration::from_millis(7));
         assert_eq!(end(None), T + CLOSE_LEASE);
         assert_eq!(LockBody::closed(&me(), None, T).operation, CLOSED);
     }

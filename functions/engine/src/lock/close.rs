@@ -1,7 +1,7 @@
 //! Closes a lock: its operation becomes `destroy-stopping`, and it expires within five minutes. After that no call starts, the
 //! lock is not renewed or opened again, and the run can be settled.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::{Identity, LockBody, LockError, LockRequest, Machine, REREADS, Reading, Reply, Transition, jittered};
 
@@ -16,7 +16,7 @@ pub struct Close {
 enum At {
     Read,
     Write { etag: String, body: LockBody },
-    Backoff { since: Millis },
+    Backoff { since: Instant },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -58,14 +58,14 @@ impl Machine for Close {
         }
     }
 
-    fn on_reply(mut self, reply: Reply, now: Millis) -> Transition<Self, Closed> {
+    fn on_reply(mut self, reply: Reply, now: Instant) -> Transition<Self, Closed> {
         match (&self.at, reply) {
             (At::Read | At::Write { .. }, Reply::Missing) => Transition::Done(Closed::Missing),
             (At::Read, Reply::Found { body, etag, date }) => match (Reading::parse(&body), etag) {
                 (Reading::Lock(info), _) if info.is(&self.me) && !info.is_open() => Transition::Done(Closed::Closed),
                 (Reading::Lock(info), Some(etag)) if info.is(&self.me) => {
                     // With a slow local clock, the lock would expire while calls are still running.
-                    let now = now.max(date.unwrap_or(0));
+                    let now = now.max(date.unwrap_or(Instant::EPOCH));
                     self.at = At::Write { etag, body: LockBody::closed(&self.me, info.expires_at, now) };
                     Transition::Next(self)
                 }
@@ -83,6 +83,8 @@ impl Machine for Close {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use Reply::*;
 
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
@@ -96,7 +98,7 @@ mod tests {
     #[test]
     fn our_lock_is_closed_with_a_short_lease() {
         expect(vec![ours(T + TTL), Written], "get put", Closed::Closed);
-        for (end, then) in [(T + TTL, T + CLOSE_LEASE), (T + 9, T + 9)] {
+        for (end, then) in [(T + TTL, T + CLOSE_LEASE), (T + Duration::from_millis(9), T + Duration::from_millis(9))] {
             let Transition::Next(writing) = Close::new(me()).on_reply(ours(end), T) else { panic!() };
             let LockRequest::PutIfMatch { body, etag } = writing.next_request() else { panic!() };
             assert_eq!((body.expires_at, body.operation, etag.as_str()), (then, "destroy-stopping", "\"e\""));
@@ -113,19 +115,27 @@ mod tests {
     #[test]
     fn a_closed_foreign_or_missing_lock_is_not_written() {
         expect(vec![ours_closed()], "get", Closed::Closed);
-        expect(vec![theirs(0, T)], "get", Closed::NotOurs);
+        expect(vec![theirs(Instant::EPOCH, T)], "get", Closed::NotOurs);
         expect(vec![found("{", T)], "get", Closed::NotOurs);
         expect(vec![Missing], "get", Closed::Missing);
-        expect(vec![ours(0), Missing], "get put", Closed::Missing);
+        expect(vec![ours(Instant::EPOCH), Missing], "get put", Closed::Missing);
     }
 
     #[test]
     fn a_lock_that_changed_is_read_again() {
-        expect(vec![ours(0), Precondition, ours(5), Written], "get put get put", Closed::Closed);
-        expect(vec![ours(0), Unknown, ours_closed()], "get put get", Closed::Closed);
-        expect(vec![ours(0), Precondition, theirs(T, T)], "get put get", Closed::NotOurs);
-        expect(vec![ours(0), Conflict, Paused, ours(5), Written], "get put pause get put", Closed::Closed);
-        let changing = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
+        expect(
+            vec![ours(Instant::EPOCH), Precondition, ours(Instant::from_millis(5)), Written],
+            "get put get put",
+            Closed::Closed,
+        );
+        expect(vec![ours(Instant::EPOCH), Unknown, ours_closed()], "get put get", Closed::Closed);
+        expect(vec![ours(Instant::EPOCH), Precondition, theirs(T, T)], "get put get", Closed::NotOurs);
+        expect(
+            vec![ours(Instant::EPOCH), Conflict, Paused, ours(Instant::from_millis(5)), Written],
+            "get put pause get put",
+            Closed::Closed,
+        );
+        let changing = [ours(Instant::EPOCH), Precondition].iter().cycle().take(8).cloned().collect();
         expect(changing, "get put get put get put get put", Closed::Failed(LockError::KeepsChanging));
     }
 
@@ -134,7 +144,7 @@ mod tests {
     fn a_failed_close_is_reported() {
         for (reply, cause) in [(Denied, LockError::Denied), (Unavailable, LockError::Unavailable), (Other, LockError::Other)] {
             expect(vec![reply.clone()], "get", Closed::Failed(cause));
-            expect(vec![ours(0), reply], "get put", Closed::Failed(cause));
+            expect(vec![ours(Instant::EPOCH), reply], "get put", Closed::Failed(cause));
         }
     }
 }

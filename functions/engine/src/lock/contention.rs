@@ -1,9 +1,11 @@
 //! The message about a lock that another holder has, with an input for force-unlock that can be copied.
 
+use std::time::Duration;
+
 use ebb_model::cause::refusal::Locked;
 use ebb_model::request::flags::verbatim;
-use ebb_model::time::words;
-use ebb_model::{Millis, Refusal, Run, RunError, StackKey, Target, text};
+use ebb_model::time::{rounded_up, words};
+use ebb_model::{Instant, Refusal, Run, RunError, StackKey, Target, text};
 use serde::Serialize;
 
 use super::body::LOCKED;
@@ -56,7 +58,7 @@ impl Contention {
     }
 
     /// The error of a run that does not get the lock of `key`.
-    pub fn error(&self, run: &Run, key: &StackKey, now: Millis) -> RunError {
+    pub fn error(&self, run: &Run, key: &StackKey, now: Instant) -> RunError {
         let holder = self.info.as_ref().and_then(|info| info.owner.rsplit_once('/'));
         let own_machine = run.owner.rsplit_once('/').map(|(machine, _)| machine);
         let teardown = holder.filter(|(machine, _)| Some(*machine) == own_machine).map(|(_, name)| text::brief(name, 80));
@@ -65,7 +67,7 @@ impl Contention {
     }
 
     /// The message: holder, operation, expiry, and how to remove the lock if its holder does not run any more.
-    pub(crate) fn message(&self, unlock: &ForceUnlockInput, now: Millis) -> String {
+    pub(crate) fn message(&self, unlock: &ForceUnlockInput, now: Instant) -> String {
         let mut message = format!("the lock of {} in {} ", text::ascii(&unlock.stack), text::ascii(&unlock.region));
         match (&self.info, self.reason) {
             (_, ContentionReason::NotAnObject) => message += "is not one that cdkd or Ebb writes, and cannot be taken over",
@@ -79,7 +81,7 @@ impl Contention {
                     message += &format!(" (operation: {})", verbatim(&text::cut(&info.operation, 64)));
                 }
                 if let Some(end) = info.expires_at.filter(|end| *end > now) {
-                    let minutes = end.saturating_sub(now).div_ceil(60_000);
+                    let minutes = rounded_up(end - now, Duration::from_mins(1));
                     message += &format!(", until {} ({minutes} min left)", words::in_utc(end));
                 }
             }

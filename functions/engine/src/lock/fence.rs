@@ -1,17 +1,19 @@
 //! The fence: whether calls that change something may start after a read of the lock, and until when.
 
-use ebb_model::Millis;
+use std::time::Duration;
+
+use ebb_model::Instant;
 
 use super::{FENCE_AGE, FENCE_MARGIN, Identity, Reading};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ReadAt {
     /// Local time before the GET. The content may be as old as that.
-    pub asked: Millis,
+    pub asked: Instant,
     /// Local time when the answer came.
-    pub now: Millis,
+    pub now: Instant,
     /// The answer's `Date`: the time by the clock of S3.
-    pub date: Option<Millis>,
+    pub date: Option<Instant>,
 }
 
 /// Whether mutating calls may start after a read of the lock.
@@ -21,7 +23,7 @@ pub enum FenceView {
     /// They may start until this local time. After that, the lock must be read again.
     Open {
         /// Ten seconds after the GET was sent, or when 60 s of lease are left, whichever comes first.
-        until: Millis,
+        until: Instant,
     },
     Shut(Shut),
 }
@@ -37,9 +39,9 @@ pub enum Shut {
     #[display("the lock is held by {}", if owner.is_empty() { "another holder" } else { owner })]
     Foreign { owner: String },
     #[display("the lock is closed: the run is being stopped")]
-    Closed { left: Millis },
-    #[display("only {} s of the lock's lease are left", left / 1000)]
-    ShortLease { left: Millis },
+    Closed { left: Duration },
+    #[display("only {} s of the lock's lease are left", left.as_secs())]
+    ShortLease { left: Duration },
     #[display("reading the lock took too long")]
     StaleReading,
 }
@@ -61,12 +63,12 @@ pub fn fence(reading: Option<&Reading>, identity: &Identity, at: ReadAt) -> Fenc
     if left <= FENCE_MARGIN {
         return FenceView::Shut(Shut::ShortLease { left });
     }
-    let until = at.asked.saturating_add(FENCE_AGE).min(at.now.saturating_add(left - FENCE_MARGIN));
+    let until = (at.asked + FENCE_AGE).min(at.now + (left - FENCE_MARGIN));
     if at.now >= until { FenceView::Shut(Shut::StaleReading) } else { FenceView::Open { until } }
 }
 
 impl FenceView {
-    pub fn is_open(&self, now: Millis) -> bool {
+    pub fn is_open(&self, now: Instant) -> bool {
         matches!(self, FenceView::Open { until } if now < *until)
     }
 
@@ -74,7 +76,7 @@ impl FenceView {
     pub fn may_settle(&self) -> bool {
         match self {
             FenceView::Open { .. } => true,
-            FenceView::Shut(Shut::Closed { left } | Shut::ShortLease { left }) => *left > 0,
+            FenceView::Shut(Shut::Closed { left } | Shut::ShortLease { left }) => !left.is_zero(),
             FenceView::Shut(_) => false,
         }
     }
@@ -91,20 +93,20 @@ mod tests {
     use super::super::{LockBody, TTL};
     use super::*;
 
-    fn view(json: Option<String>, asked: Millis, now: Millis, date: Option<Millis>) -> FenceView {
+    fn view(json: Option<String>, asked: Instant, now: Instant, date: Option<Instant>) -> FenceView {
         fence(json.map(|json| Reading::parse(json.as_bytes())).as_ref(), &me(), ReadAt { asked, now, date })
     }
 
-    fn open(end: Millis) -> Option<String> {
+    fn open(end: Instant) -> Option<String> {
         Some(LockBody { expires_at: end, ..LockBody::open(&me(), T) }.to_json())
     }
 
     /// The ten seconds begin before the read.
     #[test]
     fn a_reading_opens_the_fence_for_ten_seconds() {
-        let view_now = view(open(T + TTL), T, T + 400, Some(T));
+        let view_now = view(open(T + TTL), T, T + Duration::from_millis(400), Some(T));
         assert_eq!(view_now, FenceView::Open { until: T + FENCE_AGE });
-        assert!(view_now.is_open(T + FENCE_AGE - 1) && !view_now.is_open(T + FENCE_AGE));
+        assert!(view_now.is_open(T + FENCE_AGE - Duration::from_millis(1)) && !view_now.is_open(T + FENCE_AGE));
         assert_eq!(view(open(T + TTL), T, T + FENCE_AGE, None), FenceView::Shut(Shut::StaleReading));
     }
 
@@ -113,11 +115,11 @@ mod tests {
     fn a_lease_of_a_minute_or_less_shuts_the_fence() {
         for (end, now, date, until) in [
             (T + FENCE_MARGIN, T, Some(T), None),
-            (T + FENCE_MARGIN + 1, T, Some(T), Some(T + 1)),
-            (T + FENCE_MARGIN + 1, T, Some(T + 1), None),
-            (T + FENCE_MARGIN + 5000, T, Some(T + 3000), Some(T + 2000)),
-            (T + FENCE_MARGIN + 5000, T, None, Some(T + 5000)),
-            (T - 1, T, None, None),
+            (T + FENCE_MARGIN + Duration::from_millis(1), T, Some(T), Some(T + Duration::from_millis(1))),
+            (T + FENCE_MARGIN + Duration::from_millis(1), T, Some(T + Duration::from_millis(1)), None),
+            (T + FENCE_MARGIN + Duration::from_secs(5), T, Some(T + Duration::from_secs(3)), Some(T + Duration::from_secs(2))),
+            (T + FENCE_MARGIN + Duration::from_secs(5), T, None, Some(T + Duration::from_secs(5))),
+            (T - Duration::from_millis(1), T, None, None),
         ] {
             let got = view(open(end), T, now, date);
             match until {
@@ -143,10 +145,10 @@ mod tests {
     #[test]
     fn a_run_may_be_settled_while_its_closed_lock_lasts() {
         let closed = |lease| view(Some(LockBody::closed(&me(), Some(lease), T).to_json()), T, T, Some(T));
-        assert!(closed(T + 1).may_settle());
+        assert!(closed(T + Duration::from_millis(1)).may_settle());
         assert!(!closed(T).may_settle());
-        assert!(view(open(T + 1000), T, T, None).may_settle());
+        assert!(view(open(T + Duration::from_secs(1)), T, T, None).may_settle());
         assert!(!view(None, T, T, None).may_settle());
-        assert!(view(None, T, T, None).is_lost() && !closed(T + 1).is_lost());
+        assert!(view(None, T, T, None).is_lost() && !closed(T + Duration::from_millis(1)).is_lost());
     }
 }

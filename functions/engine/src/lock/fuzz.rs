@@ -1,5 +1,6 @@
 //! `lock.json` can have any content. Ebb does not panic, copies nothing of it, and does not change locks that are not ours.
 
+use ebb_model::Instant;
 use ebb_model::text::MAX_TEXT;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -19,7 +20,7 @@ fn any_value() -> impl Strategy<Value = String> {
         "-?(0|[1-9][0-9]{0,25})(\\.[0-9]{1,5})?([eE][+-]?[0-9]{1,3})?",
         any::<String>().prop_map(|s| Value::from(s).to_string()),
         Just(Value::from(me().owner).to_string()),
-        Just(T.to_string()),
+        Just(T.as_millis().to_string()),
         Just("\"destroy\"".to_owned()),
         Just("null".to_owned()),
         Just("[[{}]]".to_owned()),
@@ -45,7 +46,7 @@ fn any_body() -> impl Strategy<Value = Vec<u8>> {
 }
 
 /// The request of a machine after it has read `body`.
-fn request_after<M: Machine>(machine: M, body: &[u8], now: u64) -> Option<LockRequest> {
+fn request_after<M: Machine>(machine: M, body: &[u8], now: Instant) -> Option<LockRequest> {
     let found = Reply::Found { body: body.to_vec(), etag: Some("\"e\"".into()), date: Some(now) };
     match machine.on_reply(found, now) {
         Transition::Next(next) => Some(next.next_request()),
@@ -54,7 +55,7 @@ fn request_after<M: Machine>(machine: M, body: &[u8], now: u64) -> Option<LockRe
 }
 
 /// As [`request_after`], for an acquire whose create was refused.
-fn acquire_after(body: &[u8], now: u64) -> Option<LockRequest> {
+fn acquire_after(body: &[u8], now: Instant) -> Option<LockRequest> {
     match Acquire::new(me(), now).on_reply(Reply::Precondition, now) {
         Transition::Next(looking) => request_after(looking, body, now),
         Transition::Done(_) => None,
@@ -75,7 +76,7 @@ proptest! {
 
     /// Only the holder renews, closes or releases a lock. Another run removes it only after its lease.
     #[test]
-    fn the_lock_of_another_run_stays_until_its_lease_ends(body in any_body(), now in prop_oneof![Just(T), any::<u64>()]) {
+    fn the_lock_of_another_run_stays_until_its_lease_ends(body in any_body(), now in prop_oneof![Just(T), any::<u64>().prop_map(Instant::from_millis)]) {
         let reading = Reading::parse(&body);
         let view = fence(Some(&reading), &me(), ReadAt { asked: now, now, date: Some(now) });
         let asked = [request_after(Renew::new(me()), &body, now), request_after(Close::new(me()), &body, now), request_after(Release::new(me()), &body, now)];
@@ -98,7 +99,7 @@ proptest! {
     }
 
     #[test]
-    fn unknown_fields_are_not_copied(secret in "[a-z]{12}", end in 0u64..2 * T) {
+    fn unknown_fields_are_not_copied(secret in "[a-z]{12}", end in 0u64..2 * T.as_millis()) {
         let body = json!({
             "owner": me().owner, "timestamp": T, "expiresAt": end, "operation": "destroy", "note": secret, &secret: {"deep": secret},
         });

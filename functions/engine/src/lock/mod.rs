@@ -21,19 +21,19 @@ pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
 pub use body::{Identity, LockBody, LockInfo, Reading};
 pub use close::{Close, Closed};
 pub use contention::{Contention, ContentionReason};
-use ebb_model::Millis;
+use ebb_model::Instant;
 pub use fence::{FenceView, ReadAt, Shut, fence};
 pub use release::{Release, Released};
 pub use renew::{Renew, Renewed};
 
 /// How long a lease lasts after each write.
-pub const TTL: Millis = 30 * 60 * 1000;
-pub const RENEW_EVERY: Millis = 2 * 60 * 1000;
+pub const TTL: Duration = Duration::from_mins(30);
+pub const RENEW_EVERY: Duration = Duration::from_mins(2);
 /// No mutating call starts with this much lease or less.
-pub const FENCE_MARGIN: Millis = 60 * 1000;
+pub const FENCE_MARGIN: Duration = Duration::from_mins(1);
 /// How old the last read of the lock may be when a mutating call starts.
-pub const FENCE_AGE: Millis = 10 * 1000;
-pub const CLOSE_LEASE: Millis = 5 * 60 * 1000;
+pub const FENCE_AGE: Duration = Duration::from_secs(10);
+pub const CLOSE_LEASE: Duration = Duration::from_mins(5);
 pub const OPEN: &str = "destroy";
 /// The operation of a closed lock. It is not renewed or opened again.
 pub const CLOSED: &str = "destroy-stopping";
@@ -71,7 +71,7 @@ pub enum Reply {
         body: Vec<u8>,
         /// Its ETag with the quotes. `None` when the answer had none.
         etag: Option<String>,
-        date: Option<Millis>,
+        date: Option<Instant>,
     },
     Missing,
     /// 412.
@@ -109,10 +109,10 @@ pub trait Machine: Sized {
     fn next_request(&self) -> LockRequest;
 
     /// Takes the reply to that request, and returns the machine's next step or its verdict.
-    fn on_reply(self, reply: Reply, now: Millis) -> Transition<Self, Self::Verdict>;
+    fn on_reply(self, reply: Reply, now: Instant) -> Transition<Self, Self::Verdict>;
 }
 
 /// Returns a pause of 200 to 500 ms, different for each holder, so that two holders do not write at the same time again.
-pub(crate) fn jittered(identity: &Identity, now: Millis) -> Duration {
-    Duration::from_millis(200 + identity.timestamp.wrapping_mul(31).wrapping_add(now) % 301)
+pub(crate) fn jittered(identity: &Identity, now: Instant) -> Duration {
+    Duration::from_millis(200 + identity.timestamp.as_millis().wrapping_mul(31).wrapping_add(now.as_millis()) % 301)
 }

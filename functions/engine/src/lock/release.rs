@@ -1,7 +1,7 @@
 //! Releases a lock: deletes our lock, open or closed, on the condition that it has not changed since the last read. If that
 //! fails, the lock expires later. The result of the run stays the same.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::{Identity, LockError, LockRequest, Machine, Reading, Reply, Transition};
 
@@ -39,7 +39,7 @@ impl Machine for Release {
         }
     }
 
-    fn on_reply(self, reply: Reply, _now: Millis) -> Transition<Self, Released> {
+    fn on_reply(self, reply: Reply, _now: Instant) -> Transition<Self, Released> {
         match (&self.delete, reply) {
             // The reply to our delete was lost, but the delete succeeded.
             (None, Reply::Missing) if self.reread => Transition::Done(Released::Released),
@@ -62,6 +62,8 @@ impl Machine for Release {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use Reply::*;
 
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
@@ -73,31 +75,39 @@ mod tests {
 
     #[test]
     fn our_lock_is_deleted() {
-        for lock in [ours(T + 5), ours(0), ours_closed()] {
+        for lock in [ours(T + Duration::from_millis(5)), ours(Instant::EPOCH), ours_closed()] {
             expect(vec![lock, Deleted], "get delete", Released::Released);
         }
     }
 
     #[test]
     fn a_lock_that_is_not_ours_is_not_deleted() {
-        expect(vec![theirs(0, T)], "get", Released::NotOurs);
+        expect(vec![theirs(Instant::EPOCH, T)], "get", Released::NotOurs);
         expect(vec![found("{", T)], "get", Released::NotOurs);
         expect(vec![found("[]", T)], "get", Released::NotOurs);
         expect(vec![Missing], "get", Released::Missing);
-        expect(vec![ours(0), Missing], "get delete", Released::Missing);
+        expect(vec![ours(Instant::EPOCH), Missing], "get delete", Released::Missing);
     }
 
     #[test]
     fn a_lock_that_changed_is_read_again_once() {
-        expect(vec![ours(0), Precondition, ours(5), Deleted], "get delete get delete", Released::Released);
-        expect(vec![ours(0), Precondition, theirs(T, T)], "get delete get", Released::NotOurs);
         expect(
-            vec![ours(0), Precondition, ours(5), Precondition],
+            vec![ours(Instant::EPOCH), Precondition, ours(Instant::from_millis(5)), Deleted],
+            "get delete get delete",
+            Released::Released,
+        );
+        expect(vec![ours(Instant::EPOCH), Precondition, theirs(T, T)], "get delete get", Released::NotOurs);
+        expect(
+            vec![ours(Instant::EPOCH), Precondition, ours(Instant::from_millis(5)), Precondition],
             "get delete get delete",
             Released::Left(LockError::KeepsChanging),
         );
-        expect(vec![ours(0), Unknown, Missing], "get delete get", Released::Released);
-        expect(vec![ours(0), Unknown, ours(0), Unknown], "get delete get delete", Released::Left(LockError::NoAnswer));
+        expect(vec![ours(Instant::EPOCH), Unknown, Missing], "get delete get", Released::Released);
+        expect(
+            vec![ours(Instant::EPOCH), Unknown, ours(Instant::EPOCH), Unknown],
+            "get delete get delete",
+            Released::Left(LockError::NoAnswer),
+        );
     }
 
     /// Ebb never deletes without a condition instead.
@@ -109,7 +119,7 @@ mod tests {
             (Conflict, LockError::Conflict),
             (Unavailable, LockError::Unavailable),
         ] {
-            expect(vec![ours(0), reply.clone()], "get delete", Released::Left(cause));
+            expect(vec![ours(Instant::EPOCH), reply.clone()], "get delete", Released::Left(cause));
             expect(vec![reply], "get", Released::Left(cause));
         }
     }

@@ -1,7 +1,7 @@
 //! Renews a lock: our open lock gets a full lease again. A closed, foreign or missing lock is not changed. After an error, the
 //! keeper tries again at the next renewal.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::{Identity, LockBody, LockError, LockRequest, Machine, REREADS, Reading, Reply, Transition};
 
@@ -18,7 +18,7 @@ pub struct Renew {
 #[must_use]
 pub enum Renewed {
     Held {
-        expires_at: Millis,
+        expires_at: Instant,
     },
     /// The lock is ours, but closed, and is not renewed.
     Closed,
@@ -55,7 +55,7 @@ impl Machine for Renew {
         }
     }
 
-    fn on_reply(mut self, reply: Reply, now: Millis) -> Transition<Self, Renewed> {
+    fn on_reply(mut self, reply: Reply, now: Instant) -> Transition<Self, Renewed> {
         match (&self.write, reply) {
             (_, Reply::Missing) => Transition::Done(Renewed::Missing),
             (None, Reply::Found { body, etag, .. }) => {
@@ -82,6 +82,8 @@ impl Machine for Renew {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use Reply::*;
 
     use super::super::TTL;
@@ -92,20 +94,22 @@ mod tests {
         assert_eq!(play(Renew::new(me()), replies), (requests.to_owned(), Some(verdict)));
     }
 
-    const HELD: Renewed = Renewed::Held { expires_at: T + TTL };
+    fn held() -> Renewed {
+        Renewed::Held { expires_at: T + TTL }
+    }
 
     #[test]
     fn our_open_lock_gets_a_full_lease() {
-        expect(vec![ours(T + 5), Written], "get put", HELD);
-        expect(vec![ours(0), Written], "get put", HELD);
-        let Transition::Next(writing) = Renew::new(me()).on_reply(ours(T + 5), T) else { panic!() };
+        expect(vec![ours(T + Duration::from_millis(5)), Written], "get put", held());
+        expect(vec![ours(Instant::EPOCH), Written], "get put", held());
+        let Transition::Next(writing) = Renew::new(me()).on_reply(ours(T + Duration::from_millis(5)), T) else { panic!() };
         assert_eq!(writing.next_request(), LockRequest::PutIfMatch { etag: "\"e\"".into(), body: LockBody::open(&me(), T) });
     }
 
     #[test]
     fn a_closed_foreign_or_missing_lock_is_not_renewed() {
         expect(vec![ours_closed()], "get", Renewed::Closed);
-        expect(vec![theirs(0, T)], "get", Renewed::NotOurs);
+        expect(vec![theirs(Instant::EPOCH, T)], "get", Renewed::NotOurs);
         expect(vec![found("{", T)], "get", Renewed::NotOurs);
         expect(vec![found("[]", T)], "get", Renewed::NotOurs);
         expect(vec![Missing], "get", Renewed::Missing);
@@ -113,13 +117,17 @@ mod tests {
 
     #[test]
     fn a_lock_that_changed_is_read_again() {
-        expect(vec![ours(0), Precondition, ours(T + TTL)], "get put get", HELD);
-        expect(vec![ours(0), Precondition, ours(5), Written], "get put get put", HELD);
-        expect(vec![ours(0), Precondition, ours_closed()], "get put get", Renewed::Closed);
-        expect(vec![ours(0), Precondition, theirs(T + 1, T)], "get put get", Renewed::NotOurs);
-        expect(vec![ours(0), Unknown, ours(T + TTL)], "get put get", HELD);
-        expect(vec![ours(0), Missing], "get put", Renewed::Missing);
-        let changing = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
+        expect(vec![ours(Instant::EPOCH), Precondition, ours(T + TTL)], "get put get", held());
+        expect(vec![ours(Instant::EPOCH), Precondition, ours(Instant::from_millis(5)), Written], "get put get put", held());
+        expect(vec![ours(Instant::EPOCH), Precondition, ours_closed()], "get put get", Renewed::Closed);
+        expect(
+            vec![ours(Instant::EPOCH), Precondition, theirs(T + Duration::from_millis(1), T)],
+            "get put get",
+            Renewed::NotOurs,
+        );
+        expect(vec![ours(Instant::EPOCH), Unknown, ours(T + TTL)], "get put get", held());
+        expect(vec![ours(Instant::EPOCH), Missing], "get put", Renewed::Missing);
+        let changing = [ours(Instant::EPOCH), Precondition].iter().cycle().take(8).cloned().collect();
         expect(changing, "get put get put get put get put", Renewed::NotNow(LockError::KeepsChanging));
     }
 
@@ -133,7 +141,7 @@ mod tests {
             (Other, LockError::Other),
         ] {
             expect(vec![reply.clone()], "get", Renewed::NotNow(cause));
-            expect(vec![ours(0), reply], "get put", Renewed::NotNow(cause));
+            expect(vec![ours(Instant::EPOCH), reply], "get put", Renewed::NotNow(cause));
         }
         expect(vec![Unknown], "get", Renewed::NotNow(LockError::NoAnswer));
     }

@@ -1,11 +1,11 @@
 //! Helpers for the tests of the lock.
 
-use ebb_model::{Options, Run};
+use ebb_model::{Instant, Options, Run};
 
 use super::*;
 
 /// A round instant.
-pub(crate) const T: Millis = 1_765_000_000_000;
+pub(crate) const T: Instant = Instant::from_millis(1_765_000_000_000);
 
 pub(crate) fn me() -> Identity {
     Identity { owner: "ebb@1:r/m/n".into(), timestamp: T }
@@ -39,12 +39,12 @@ pub(crate) fn info(json: &str) -> LockInfo {
 }
 
 /// A GET's reply with this body, ETag `"e"` and a `Date` of `date`.
-pub(crate) fn found(json: &str, date: Millis) -> Reply {
+pub(crate) fn found(json: &str, date: Instant) -> Reply {
     Reply::Found { body: json.as_bytes().to_vec(), etag: Some("\"e\"".into()), date: Some(date) }
 }
 
 /// Our open lock that ends at `end`.
-pub(crate) fn ours(end: Millis) -> Reply {
+pub(crate) fn ours(end: Instant) -> Reply {
     found(&LockBody { expires_at: end, ..LockBody::open(&me(), T) }.to_json(), T)
 }
 
@@ -54,8 +54,8 @@ pub(crate) fn ours_closed() -> Reply {
 }
 
 /// The lock of another holder that ends at `end`, read at `date`.
-pub(crate) fn theirs(end: Millis, date: Millis) -> Reply {
-    found(&format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{end},"operation":"deploy"}}"#), date)
+pub(crate) fn theirs(end: Instant, date: Instant) -> Reply {
+    found(&format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, end.as_millis()), date)
 }
 
 /// Gives a machine the replies, all at [`T`]. Returns its requests as words, and the result if it has finished.

@@ -73,7 +73,7 @@ fn only_serves(links: &Links<'_>, part: Survivor, whole: usize, link: Link) -> b
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::Run;
+    use ebb_model::{Instant, Run};
     use serde_json::{Value, json};
 
     use super::*;
@@ -90,7 +90,7 @@ mod tests {
         }
         let graph = Graph::build(nodes).unwrap();
         let run = Run { stack: "S".into(), region: "us-east-1".into(), ..Run::default() };
-        (begin(run, &graph, BTreeMap::new(), Vec::new(), 1), graph)
+        (begin(run, &graph, BTreeMap::new(), Vec::new(), Instant::from_millis(1)), graph)
     }
 
     /// The marked resource, the one that needs it, and whether that counts only after a dismissal.

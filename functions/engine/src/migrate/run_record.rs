@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::cdkd::kms::{is_data, key_id};
 use ebb_model::provider::progress::Protection;
-use ebb_model::{CallbackContext, Code, Preflight, Reason, json};
+use ebb_model::{CallbackContext, Code, Instant, Preflight, Reason, json};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -116,7 +116,7 @@ fn preflight(looked: &Value) -> Preflight {
 /// Returns the deletion protection that the run switched off, and whether it is on again, or `None` if it switched none off. The
 /// memo has that at any depth.
 fn protection(memo: &Value, message: &str) -> Option<Protection> {
-    let Some(at) = memo["protectionOnAt"].as_u64() else {
+    let Some(at) = Instant::from_json(&memo["protectionOnAt"]) else {
         return memo.as_object()?.values().find_map(|inner| protection(inner, message));
     };
     let was = json::texts(&memo["protectionLevel"]).first().copied().unwrap_or("true").to_owned();

@@ -9,7 +9,7 @@ use ebb_model::cdkd::identity::{Hash, hash, identities};
 use ebb_model::cdkd::owner::{only_owner, owners_of};
 use ebb_model::cdkd::tag_values::TagValues;
 use ebb_model::cdkd::{inline_parts, unfinished};
-use ebb_model::{Millis, Row, StateDoc, text};
+use ebb_model::{Instant, Row, StateDoc, text};
 
 use super::exports::exported_words;
 use super::notifications::Entries;
@@ -105,7 +105,7 @@ impl StateSummary {
     }
 
     /// When cdkd last wrote the state.
-    pub fn deployed_at(&self) -> Option<Millis> {
+    pub fn deployed_at(&self) -> Option<Instant> {
         self.before_teardown.as_ref().map(|deployment| deployment.at).or(self.last_modified)
     }
 

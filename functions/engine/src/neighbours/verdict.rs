@@ -8,7 +8,7 @@ use ebb_model::cause::refusal::User;
 use ebb_model::cdkd::state::{Import, producer, tree};
 use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
-use ebb_model::{Refusal, RequestOption, ResourceId, Result, Run, root_of, text};
+use ebb_model::{Instant, Refusal, RequestOption, ResourceId, Result, Run, root_of, text};
 
 use super::needs::Use;
 use super::refusal::refuse_consumers;
@@ -45,7 +45,7 @@ pub struct Seen {
     /// The request names it in `goesWith`, and neither a guardrail for names nor a person keeps it.
     pub goes_too: bool,
     /// When cdkd last wrote it, if Ebb has read it for a run with `onlyLeftovers`.
-    pub deployed_at: Option<ebb_model::Millis>,
+    pub deployed_at: Option<Instant>,
     /// Its data that names a key of the run.
     pub data: NeighbourData,
 }
@@ -63,7 +63,7 @@ pub struct NeighbourVerdict {
     /// The data that stays because Ebb has not read every other stack, each with the reason.
     pub unanswered: BTreeMap<String, String>,
     /// For leftovers: when cdkd last wrote a state that records each of `shared`.
-    pub recorded_at: BTreeMap<String, ebb_model::Millis>,
+    pub recorded_at: BTreeMap<String, Instant>,
     /// For leftovers: the states that use each.
     pub users: Option<super::Users>,
     pub warnings: Vec<String>,

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use ebb_model::cdkd::history::{BUCKET, PastRun};
 use ebb_model::cdkd::state::sets_name;
-use ebb_model::{Millis, Row};
+use ebb_model::{Instant, Row};
 
 use crate::graph::Reasons;
 use crate::{Node, RunRecord};
@@ -17,7 +17,7 @@ use crate::{Node, RunRecord};
 #[derive(Default)]
 pub struct Suspects {
     /// Gives each bucket the time of the stack's first deployment. The bucket's check looks for an object from before that time.
-    own_since: BTreeMap<String, Millis>,
+    own_since: BTreeMap<String, Instant>,
     /// Ebb cannot find out that time for these buckets.
     pub doubtful: Reasons,
 }
@@ -28,11 +28,11 @@ impl Suspects {
     ///
     /// A bucket without the event of its create is no suspect: the stack may be older than all its events, or a person has
     /// imported the bucket on purpose.
-    pub fn among(buckets: &[&Node], runs: &[PastRun], first_run_at: Option<Millis>) -> Suspects {
+    pub fn among(buckets: &[&Node], runs: &[PastRun], first_run_at: Option<Instant>) -> Suspects {
         let mut suspects = Suspects::default();
         let Some(first) = runs.first() else { return suspects };
         // cdkd's clock can be wrong, so S3's counts, too.
-        let own_since = first.began_at().min(first_run_at.unwrap_or(Millis::MAX));
+        let own_since = first.began_at().min(first_run_at.unwrap_or(Instant::MAX));
         for Node { id, row, .. } in buckets {
             if runs.iter().any(|run| run.has_created(BUCKET, row.physical_id.as_deref())) {
                 suspects.own_since.insert(id.clone(), own_since);

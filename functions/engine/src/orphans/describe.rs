@@ -7,7 +7,7 @@ use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::history::{LastSeen, Unrecorded};
 use ebb_model::cdkd::identity::identity_hashes;
 use ebb_model::log_groups::{LOG_GROUP, LogContents, written_by};
-use ebb_model::{Policy, Row, text};
+use ebb_model::{Instant, Policy, Row, text};
 
 use super::unknown_keys;
 use crate::leftovers::facts_in_states::identifier;
@@ -57,7 +57,7 @@ pub fn describe(record: &mut RunRecord, graph: &Graph, found: &[Unrecorded]) {
 /// Builds the candidate for a resource that the history has seen, and notes whether Ebb can ask AWS about it.
 fn candidate_of(seen: &Unrecorded, Node { id, row, .. }: &Node, region: &str) -> Candidate {
     // A later run can also ask with the properties of a saved row.
-    let identifier = if can_be_asked(row) || seen.record_at.is_some() { identifier(row, region, 0) } else { None };
+    let identifier = if can_be_asked(row) || seen.record_at.is_some() { identifier(row, region, Instant::EPOCH) } else { None };
     let is_asked = identifier.is_some() && can_be_asked(row);
     let needs_a_yes = if is_store(&row.resource_type) {
         !is_asked && seen.is_removal_proven && !seen.is_retained && row.policy() == Policy::Delete

@@ -103,7 +103,7 @@ pub fn bind(record: &mut RunRecord, plan: Result<RunRecord>) {
         row.foreseen.effects.extend(planned.into_iter().flat_map(|planned| planned.foreseen.effects.iter().cloned()));
     }
     // What AWS created after the state that the plan saw is another resource, even if a later deployment has recorded it.
-    let is_redeployed = plan.deployed_at > 0 && plan.deployed_at < record.deployed_at;
+    let is_redeployed = plan.deployed_at.is_set() && plan.deployed_at < record.deployed_at;
     if is_redeployed {
         record.deployed_at = plan.deployed_at;
     }

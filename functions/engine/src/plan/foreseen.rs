@@ -31,7 +31,7 @@ impl RunRecord {
         record.run.dry_run = true;
         record.run_error = None;
         for row in record.resources.values_mut() {
-            if row.delete.started_at > 0 || matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
+            if row.delete.started_at.is_set() || matches!(row.status, Status::InFlight | Status::InProgress | Status::Deleted) {
                 row.status = Status::Waiting;
             }
         }

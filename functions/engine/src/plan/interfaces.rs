@@ -2,11 +2,12 @@
 //! for them. In the network of another stack, its role does. The plan says for how long, and what is faster.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use ebb_catalog::network::{LAMBDA_RELEASE_LONGEST, LAMBDA_RELEASE_USUAL};
 use ebb_model::provider::blockers::LONGEST_WAIT;
 use ebb_model::time::words::duration;
-use ebb_model::{Millis, Run, json};
+use ebb_model::{Run, json};
 use serde_json::Value;
 
 use crate::{Graph, Node, ResourceRecord, RunRecord};
@@ -41,7 +42,8 @@ fn last_part(id: &str) -> &str {
 
 /// Returns the text of a plan that says how long the wait for a function's network interfaces takes, and what is faster.
 pub(super) fn why(run: &Run) -> String {
-    let [usual, longest] = [LAMBDA_RELEASE_USUAL, LAMBDA_RELEASE_LONGEST].map(|seconds| duration(Millis::from(seconds) * 1000));
+    let [usual, longest] =
+        [LAMBDA_RELEASE_USUAL, LAMBDA_RELEASE_LONGEST].map(|seconds| duration(Duration::from_secs(u64::from(seconds))));
     let limit = duration(run.options.resource_timeout.for_type("AWS::EC2::Subnet", LONGEST_WAIT));
     let owner = if run.target.is_some() { "the target role's" } else { "the installation's" };
     format!(

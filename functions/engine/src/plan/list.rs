@@ -1,6 +1,7 @@
 //! The effects that a run record has, as people and programs get them.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_model::cdkd::bucket_folder::DEPLOYMENT;
 use ebb_model::log_groups::LOG_GROUP;
@@ -9,7 +10,7 @@ use ebb_model::request::short_id;
 use ebb_model::text::count;
 use ebb_model::text::fit::fit;
 use ebb_model::time::words::duration;
-use ebb_model::{RequestOption, Run, text};
+use ebb_model::{Instant, RequestOption, Run, text};
 
 use super::{Affected, EffectGroup, EffectKind, interfaces};
 use crate::leftovers::{Update, waiting_period};
@@ -42,7 +43,7 @@ pub fn effects_in_record(record: &RunRecord) -> Vec<EffectGroup> {
 
 /// What the records and the request alone tell, for a stack without a dry run. AWS and the neighbours are not asked.
 pub fn effects_in_graph(run: &Run, graph: &Graph) -> Vec<EffectGroup> {
-    let mut record = waves::begin(Run { dry_run: true, ..run.clone() }, graph, BTreeMap::new(), Vec::new(), 0);
+    let mut record = waves::begin(Run { dry_run: true, ..run.clone() }, graph, BTreeMap::new(), Vec::new(), Instant::EPOCH);
     super::note(&mut record, graph, &BTreeMap::new());
     effects_in_record(&record)
 }
@@ -201,7 +202,7 @@ fn blockers(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<Entry> {
             Action::Remove { data: true } => (EffectKind::BlockerDataLost, named),
             Action::Remove { data: false } => (EffectKind::BlockerRemoved, named),
             Action::Wait { seconds } => {
-                (EffectKind::Waits, because(named, &format!("that can take {}", duration(seconds * 1000))))
+                (EffectKind::Waits, because(named, &format!("that can take {}", duration(Duration::from_secs(seconds)))))
             }
             Action::Leave => (EffectKind::LeftBehind, named),
             Action::Nothing | Action::Refuse(_) | Action::Warn => return None,

@@ -3,17 +3,17 @@
 //! This is the private field `select.closed`. It can only spare the stacks that `select.stacks` names.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::pull_request::PullState;
 use ebb_model::request::MadeWithin;
-use ebb_model::time::duration::MINUTE;
-use ebb_model::{Millis, Refusal, Result, StackRef, root_of};
+use ebb_model::{Instant, Refusal, Result, StackRef, root_of};
 use serde::{Deserialize, Serialize};
 
 use super::records::{Records, open_elsewhere};
 
 /// The command asks GitHub every 30 seconds. An older answer means that GitHub or the command has stopped.
-pub const OLDEST_ANSWER: Millis = 2 * MINUTE;
+pub const OLDEST_ANSWER: Duration = Duration::from_mins(2);
 
 /// The name of the command's sweep: a close has the number of its pull request, and a night has none.
 pub fn sweep_name(number: Option<u64>) -> String {
@@ -50,7 +50,7 @@ pub struct JudgedStack {
     pub stack: String,
     pub region: String,
     /// A later push spares the whole preview. It is 0 in a sweep of leftovers.
-    pub last_push_at: Millis,
+    pub last_push_at: Instant,
 }
 
 impl ClosedPreviews {
@@ -71,7 +71,7 @@ impl ClosedPreviews {
     }
 
     /// Refuses to start a stack unless GitHub has just said that its pull request is closed. `all` are the stored records.
-    pub fn check_answer(&self, stack: &str, region: &str, all: &[Records], now: Millis) -> Result<()> {
+    pub fn check_answer(&self, stack: &str, region: &str, all: &[Records], now: Instant) -> Result<()> {
         let spare = |why: String| Err(Refusal::PreviewInUse.because(why));
         let Some((preview, _)) = self.find(stack, region) else {
             return spare("it belongs to no closed pull request".to_owned());
@@ -79,7 +79,7 @@ impl ClosedPreviews {
         let number = preview.number;
         let own = all.iter().find(|records| records.repository.id == self.repository);
         let record = own.and_then(|records| records.find(&self.scope, number));
-        let Some(record) = record.filter(|record| now.saturating_sub(record.seen_at) <= OLDEST_ANSWER) else {
+        let Some(record) = record.filter(|record| now - record.seen_at <= OLDEST_ANSWER) else {
             return spare(format!("GitHub has not said in the last two minutes that pull request {number} is still closed"));
         };
         if record.state == PullState::Open {

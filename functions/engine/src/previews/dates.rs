@@ -4,29 +4,34 @@
 //! preview now stays until Wednesday morning. One on Thursday does not fit: someone may want the stack, or it is another repository's.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::pull_request::{Labelled, PullState};
-use ebb_model::time::duration::HOUR;
 
 /// GitHub ends a job on its own runners after six hours, so a deployment that was running at the close is over by then.
-const LONGEST_JOB: Millis = 6 * HOUR;
+const LONGEST_JOB: Duration = Duration::from_hours(6);
 
 pub(super) struct Dates {
     /// `None` if the preview has no grace.
-    pub(super) grace_until: Option<Millis>,
+    pub(super) grace_until: Option<Instant>,
     /// No deployment after this time fits.
-    pub(super) fits_until: Millis,
+    pub(super) fits_until: Instant,
     /// The deployments that do not fit. An earlier one than `fits_until` can be among them, if a label came after it.
-    pub(super) too_late: BTreeSet<Millis>,
+    pub(super) too_late: BTreeSet<Instant>,
 }
 
 impl Dates {
     /// Follows the `pushes` of all stacks of a preview from its close on. Returns `None` for an open pull request.
-    pub(super) fn after_close(state: PullState, grace: Millis, pushes: &BTreeSet<Millis>, labels: &[Labelled]) -> Option<Dates> {
+    pub(super) fn after_close(
+        state: PullState,
+        grace: Duration,
+        pushes: &BTreeSet<Instant>,
+        labels: &[Labelled],
+    ) -> Option<Dates> {
         let closed_at = state.closed_at()?;
         let can_be_reopened = matches!(state, PullState::Closed { .. });
-        let mut dates = Dates { grace_until: None, fits_until: closed_at.saturating_add(LONGEST_JOB), too_late: BTreeSet::new() };
+        let mut dates = Dates { grace_until: None, fits_until: closed_at + LONGEST_JOB, too_late: BTreeSet::new() };
         if can_be_reopened {
             dates.start_grace(closed_at, grace);
         }
@@ -44,10 +49,10 @@ impl Dates {
         Some(dates)
     }
 
-    fn start_grace(&mut self, at: Millis, grace: Millis) {
+    fn start_grace(&mut self, at: Instant, grace: Duration) {
         // Without this condition, a clock that is a second behind GitHub's would make `grace: 0` wait for a night.
-        if grace > 0 {
-            let until = at.saturating_add(grace);
+        if grace > Duration::ZERO {
+            let until = at + grace;
             self.grace_until = Some(until);
             self.fits_until = self.fits_until.max(until);
         }

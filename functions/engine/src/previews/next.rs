@@ -3,15 +3,16 @@
 //! For example, with `--delete-everything` a due preview first gets a sweep of its stacks. If they are gone then, it gets sweeps of
 //! its leftovers, for as long as these make its list shorter.
 
-use ebb_model::time::duration::HOUR;
-use ebb_model::{Millis, StackRef};
+use std::time::Duration;
+
+use ebb_model::{Instant, StackRef};
 
 use super::closed::JudgedStack;
 use super::progress::{Progress, Step};
 use super::{Judgement, Lock, Preview, PreviewStack, Stay};
 
 /// How long a run waits for another teardown of its preview.
-const WAIT_FOR_EBB: Millis = HOUR;
+const WAIT_FOR_EBB: Duration = Duration::from_hours(1);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mode {
@@ -30,7 +31,7 @@ pub struct Orders {
     pub if_exists: bool,
     pub deletes_everything: bool,
     pub removes_protection: bool,
-    pub lock_wait: Millis,
+    pub lock_wait: Duration,
     /// The parameter `MaxStacks`.
     pub max_stacks: usize,
 }
@@ -64,7 +65,7 @@ pub struct Situation<'a> {
     pub progress: &'a Progress,
     /// `None` if the run has asked no person.
     pub agreed: Option<Agreed>,
-    pub now: Millis,
+    pub now: Instant,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -128,7 +129,7 @@ impl Situation<'_> {
 
     fn next_if_it_stays(self, stay: Stay) -> Next {
         if let Stay::Locked { lock, .. } = &stay
-            && self.now.saturating_sub(self.progress.began) < self.longest_wait(lock)
+            && self.now - self.progress.began < self.longest_wait(lock)
         {
             return Next::Wait;
         }
@@ -137,13 +138,13 @@ impl Situation<'_> {
     }
 
     /// Returns how long after its start the run still waits for this lock.
-    fn longest_wait(self, lock: &Lock) -> Millis {
+    fn longest_wait(self, lock: &Lock) -> Duration {
         let Situation { orders, preview, progress, .. } = self;
         if progress.judged.is_some() {
             let can_continue = progress.may_try_again(preview) || preview.stacks.is_empty();
-            if lock.is_of_ebb && can_continue { WAIT_FOR_EBB } else { 0 }
+            if lock.is_of_ebb && can_continue { WAIT_FOR_EBB } else { Duration::ZERO }
         } else if !orders.is_close {
-            0
+            Duration::ZERO
         } else if lock.is_of_ebb && orders.mode == Mode::Delete {
             orders.lock_wait.max(WAIT_FOR_EBB)
         } else {
@@ -223,11 +224,11 @@ impl Orders {
         match step {
             Step::Stacks => {
                 let stacks = preview.own_stacks().filter(|stack| !self.spares(stack));
-                stacks.map(|stack| judged(&stack.stack, stack.last_push_at.unwrap_or(0))).collect()
+                stacks.map(|stack| judged(&stack.stack, stack.last_push_at.unwrap_or(Instant::EPOCH))).collect()
             }
             Step::Leftovers => {
                 let lists = preview.own_lists().filter(|list| list.deletable().next().is_some());
-                lists.map(|list| judged(&list.stack, 0)).collect()
+                lists.map(|list| judged(&list.stack, Instant::EPOCH)).collect()
             }
         }
     }
@@ -250,7 +251,7 @@ mod tests {
         if_exists: false,
         deletes_everything: false,
         removes_protection: false,
-        lock_wait: 0,
+        lock_wait: Duration::ZERO,
         max_stacks: 2,
     };
     const EVERYTHING: Orders = Orders { deletes_everything: true, ..NIGHT };
@@ -281,7 +282,7 @@ mod tests {
     }
 
     fn due() -> Asked {
-        Asked::Judged(Judgement::Due(MadeWithin { from: 0, until: 0 }))
+        Asked::Judged(Judgement::Due(MadeWithin { from: Instant::EPOCH, until: Instant::EPOCH }))
     }
 
     fn next(orders: &Orders, preview: &Preview, progress: &Progress) -> Next {
@@ -306,7 +307,7 @@ mod tests {
     fn a_race_gets_two_more_sweeps_unless_someone_has_deployed() {
         let (mut progress, preview) = (Progress::default(), with_stacks(&["Api"]));
         let mut deployed = preview.clone();
-        deployed.stacks[0].last_push_at = Some(HOUR);
+        deployed.stacks[0].last_push_at = Some(Instant::EPOCH + Duration::from_hours(1));
         let failed = Next::End(End::NotDeleted { protected: Vec::new() });
         for expected in [Next::Sweep(Step::Stacks), Next::Sweep(Step::Stacks), failed.clone()] {
             progress.note_sweep(Step::Stacks, &preview, SweepEnd { may_be_race: true, ..SweepEnd::default() });
@@ -334,8 +335,13 @@ mod tests {
             (Agreed::DeletesNothing, &leftovers, Next::End(End::NotInPlan)),
             (Agreed::Fails, &stacks, Next::End(End::FailedInPlan)),
         ] {
-            let situation =
-                Situation { orders: &EVERYTHING, preview, progress: &Progress::default(), agreed: Some(agreed), now: 0 };
+            let situation = Situation {
+                orders: &EVERYTHING,
+                preview,
+                progress: &Progress::default(),
+                agreed: Some(agreed),
+                now: Instant::EPOCH,
+            };
             assert_eq!(situation.next(due()), expected, "{agreed:?}");
         }
     }
@@ -343,13 +349,17 @@ mod tests {
     #[test]
     fn a_close_waits_an_hour_for_another_teardown_and_a_night_does_not_wait() {
         let (preview, progress, close) = (with_stacks(&["Api"]), Progress::default(), Orders { is_close: true, ..NIGHT });
-        let waits = |orders: &Orders, is_of_ebb: bool, now: Millis| {
+        let waits = |orders: &Orders, is_of_ebb: bool, now: Instant| {
             let locked = Stay::Locked { stack: name("Api"), lock: Lock { holder: String::new(), expires: true, is_of_ebb } };
             let situation = Situation { orders, preview: &preview, progress: &progress, agreed: None, now };
             situation.next(Asked::Judged(Judgement::Stays(locked))) == Next::Wait
         };
-        assert!(waits(&close, true, HOUR - 1));
-        assert!(!waits(&close, true, HOUR) && !waits(&close, false, 0) && !waits(&NIGHT, true, 0));
+        assert!(waits(&close, true, Instant::EPOCH + Duration::from_hours(1) - Duration::from_millis(1)));
+        assert!(
+            !waits(&close, true, Instant::EPOCH + Duration::from_hours(1))
+                && !waits(&close, false, Instant::EPOCH)
+                && !waits(&NIGHT, true, Instant::EPOCH)
+        );
     }
 
     #[test]

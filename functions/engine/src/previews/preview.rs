@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::{Millis, StackRef};
+use ebb_model::{Instant, StackRef};
 use serde::{Deserialize, Serialize};
 
 use crate::leftovers::remains::{Remainder, Standing};
@@ -24,14 +24,14 @@ pub struct PreviewStack {
     /// All pull requests whose patterns it fits.
     pub numbers: BTreeSet<u64>,
     /// `None` if Ebb cannot read its state or its events.
-    pub last_push_at: Option<Millis>,
+    pub last_push_at: Option<Instant>,
     /// The starts of its earlier pushes, if the question has asked for them.
-    pub pushes: Vec<Millis>,
+    pub pushes: Vec<Instant>,
     pub lock: Option<Lock>,
     pub keep: Option<Keep>,
     pub has_termination_protection: bool,
     /// When a sweep last tried to delete it, and left it.
-    pub failed_at: Option<Millis>,
+    pub failed_at: Option<Instant>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ pub struct Lock {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Keep {
     /// Its last minute. `None` if Ebb cannot read the keep, which then never expires.
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
     pub who: String,
 }
 
@@ -72,7 +72,7 @@ pub struct OpenElsewhere {
     pub repository: String,
     pub number: u64,
     /// When that ends, unless the repository reports again.
-    pub until: Millis,
+    pub until: Instant,
 }
 
 impl Preview {
@@ -105,7 +105,7 @@ impl Preview {
     }
 
     /// When a sweep last left one of its stacks.
-    pub fn failed_at(&self) -> Option<Millis> {
+    pub fn failed_at(&self) -> Option<Instant> {
         self.stacks.iter().filter_map(|stack| stack.failed_at).max()
     }
 }

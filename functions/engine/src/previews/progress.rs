@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::{Millis, StackRef};
+use ebb_model::{Instant, StackRef};
 
 use super::{Preview, PreviewStack};
 
@@ -37,7 +37,7 @@ pub struct SweepEnd {
 
 #[derive(Clone, Debug, Default)]
 pub struct Progress {
-    pub began: Millis,
+    pub began: Instant,
     /// The preview as its first sweep got it. `None` before that.
     pub judged: Option<Preview>,
     pub deleted: Vec<Deleted>,
@@ -49,7 +49,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    pub fn new(began: Millis) -> Progress {
+    pub fn new(began: Instant) -> Progress {
         Progress { began, ..Progress::default() }
     }
 

@@ -3,20 +3,21 @@
 //! A record can only spare a stack. No sweep chooses a stack because of one, so whoever writes a false record deletes nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_model::cdkd::keys::own_folder;
 use ebb_model::pull_request::{Patterns, PullState, Repository};
-use ebb_model::time::duration::DAY;
-use ebb_model::{Millis, Result, RunResult, StackRef, json, root_of};
+use ebb_model::time::{days, rounded_up};
+use ebb_model::{Instant, Result, RunResult, StackRef, json, root_of};
 use serde::{Deserialize, Serialize};
 
 use super::OpenElsewhere;
 
 pub const VERSION: u64 = 1;
 /// Another repository's open pull request spares a stack for so long after its last report.
-const OTHER_REPOSITORY_HOLDS: Millis = 30 * DAY;
+const OTHER_REPOSITORY_HOLDS: Duration = days(30);
 /// After so long without the report of a night, Ebb no longer expects one.
-const LONGEST_SILENCE: Millis = 3 * DAY;
+const LONGEST_SILENCE: Duration = days(3);
 
 /// All that one repository has reported for the stacks under one prefix.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,7 +27,7 @@ pub struct Records {
     version: u64,
     pub repository: Repository,
     /// By scope, when a run for all previews has last reported.
-    pub nights: BTreeMap<String, Millis>,
+    pub nights: BTreeMap<String, Instant>,
     pub previews: Vec<Record>,
 }
 
@@ -43,11 +44,11 @@ pub struct Record {
     pub state: PullState,
     pub is_labelled: bool,
     /// When GitHub said that, by AWS's clock.
-    pub seen_at: Millis,
+    pub seen_at: Instant,
     /// When the pull request was last seen open or with the label.
-    pub in_use_at: Option<Millis>,
+    pub in_use_at: Option<Instant>,
     /// The end of the grace, if the preview was within it.
-    pub grace_until: Option<Millis>,
+    pub grace_until: Option<Instant>,
     pub attention: Option<Attention>,
 }
 
@@ -122,15 +123,15 @@ impl Records {
     }
 
     /// Says whether a run for all previews of this scope has reported recently enough to expect the next one.
-    pub fn expects_night(&self, scope: &str, now: Millis) -> bool {
-        self.nights.get(scope).is_some_and(|at| now.saturating_sub(*at) < LONGEST_SILENCE)
+    pub fn expects_night(&self, scope: &str, now: Instant) -> bool {
+        self.nights.get(scope).is_some_and(|at| now - *at < LONGEST_SILENCE)
     }
 
     /// Returns when a night is expected to come after `time`, if nights are a day apart. `None` if no night is expected.
-    pub fn night_after(&self, scope: &str, time: Millis, now: Millis) -> Option<Millis> {
+    pub fn night_after(&self, scope: &str, time: Instant, now: Instant) -> Option<Instant> {
         let last = *self.nights.get(scope)?;
-        let days = time.max(now).saturating_sub(last).div_ceil(DAY).max(1);
-        self.expects_night(scope, now).then(|| last.saturating_add(days.saturating_mul(DAY)))
+        let nights = rounded_up(time.max(now) - last, days(1)).max(1);
+        self.expects_night(scope, now).then(|| last + days(nights))
     }
 }
 
@@ -139,8 +140,8 @@ impl Record {
         self.state == PullState::Open || self.is_labelled
     }
 
-    pub fn is_recent(&self, now: Millis) -> bool {
-        now.saturating_sub(self.seen_at) < LONGEST_SILENCE
+    pub fn is_recent(&self, now: Instant) -> bool {
+        now - self.seen_at < LONGEST_SILENCE
     }
 
     /// Says whether the record is about this stack, or about one that is nested in the same stack.
@@ -151,12 +152,12 @@ impl Record {
 
 /// Returns the pull request of another repository than `own` that spares one of these stacks at `now`. Two repositories can deploy
 /// the same names into one account.
-pub fn open_elsewhere(all: &[Records], own: u64, stacks: &BTreeSet<StackRef>, now: Millis) -> Option<OpenElsewhere> {
+pub fn open_elsewhere(all: &[Records], own: u64, stacks: &BTreeSet<StackRef>, now: Instant) -> Option<OpenElsewhere> {
     for records in all.iter().filter(|records| records.repository.id != own) {
         for record in &records.previews {
             let until = match record.is_in_use() {
-                true => record.seen_at.saturating_add(OTHER_REPOSITORY_HOLDS),
-                false => record.grace_until.unwrap_or(0),
+                true => record.seen_at + OTHER_REPOSITORY_HOLDS,
+                false => record.grace_until.unwrap_or(Instant::EPOCH),
             };
             if until > now
                 && let Some(stack) = stacks.iter().find(|stack| record.covers(stack))

@@ -2,10 +2,11 @@
 //! of the others.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::pull_request::{Labelled, PullRequest};
 use ebb_model::request::MadeWithin;
-use ebb_model::{Millis, StackRef};
+use ebb_model::{Instant, StackRef};
 
 use super::dates::Dates;
 use super::preview::{Lock, OpenElsewhere, Preview};
@@ -14,8 +15,8 @@ use super::preview::{Lock, OpenElsewhere, Preview};
 #[derive(Clone, Debug, Default)]
 pub struct Terms {
     /// How long a preview stays whole after a close without a merge.
-    pub grace: Millis,
-    pub now: Millis,
+    pub grace: Duration,
+    pub now: Instant,
     /// When the pull request had the label. It matters only for a preview that [`has_later_pushes`].
     pub labels: Vec<Labelled>,
     pub open_elsewhere: Option<OpenElsewhere>,
@@ -37,11 +38,11 @@ pub enum Stay {
     Kept {
         stack: StackRef,
         who: String,
-        until: Millis,
+        until: Instant,
     },
     UnreadableKeep(StackRef),
     Grace {
-        until: Millis,
+        until: Instant,
     },
     EndlessLock(StackRef),
     Locked {
@@ -54,11 +55,11 @@ pub enum Stay {
     NoDate(StackRef),
     DeployedBeforeOpening {
         stack: StackRef,
-        at: Millis,
+        at: Instant,
     },
     DeployedTooLate {
         stack: StackRef,
-        at: Millis,
+        at: Instant,
     },
 }
 
@@ -69,7 +70,7 @@ pub fn has_later_pushes(preview: &Preview, pull: &PullRequest) -> bool {
 }
 
 /// Returns when the grace of a closed pull request ends, also if something else makes its preview stay.
-pub fn grace_until(preview: &Preview, pull: &PullRequest, terms: &Terms) -> Option<Millis> {
+pub fn grace_until(preview: &Preview, pull: &PullRequest, terms: &Terms) -> Option<Instant> {
     dates(preview, pull, terms)?.grace_until
 }
 
@@ -122,7 +123,7 @@ fn reason_to_stay(preview: &Preview, pull: &PullRequest, dates: &Dates, terms: &
 /// Returns the keep that lasts longest, or one that Ebb cannot read.
 fn reason_of_keep(preview: &Preview) -> Option<Stay> {
     let mut longest = None;
-    let mut latest_end = 0;
+    let mut latest_end = Instant::EPOCH;
     let of_lists = preview.leftovers.iter().map(|list| (&list.stack, &list.keep));
     for (stack, keep) in preview.stacks.iter().map(|own| (&own.stack, &own.keep)).chain(of_lists) {
         let Some(keep) = keep else { continue };
@@ -144,7 +145,7 @@ fn reason_of_lock(preview: &Preview) -> Option<Stay> {
 }
 
 /// Returns a stack whose last deployment does not fit the pull request.
-fn doubt_of_dates(preview: &Preview, opened_at: Millis, dates: &Dates) -> Option<Stay> {
+fn doubt_of_dates(preview: &Preview, opened_at: Instant, dates: &Dates) -> Option<Stay> {
     for stack in preview.own_stacks() {
         let Some(at) = stack.last_push_at else { continue };
         if at < opened_at {

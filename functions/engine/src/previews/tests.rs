@@ -1,16 +1,17 @@
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::pull_request::{Labelled, Patterns, PullRequest, PullState, Repository};
 use ebb_model::request::MadeWithin;
-use ebb_model::time::duration::{DAY, HOUR};
-use ebb_model::{Millis, Refusal, RunResult, StackRef};
+use ebb_model::time::days;
+use ebb_model::{Instant, Refusal, RunResult, StackRef};
 
 use super::closed::{ClosedPreview, ClosedPreviews, JudgedStack, OLDEST_ANSWER};
 use super::records::{Attention, Record, Records, open_elsewhere};
 use super::*;
 
-const OPENED: Millis = 1_799_053_200_000;
-const CLOSED: Millis = OPENED + 2 * DAY;
+const OPENED: Instant = Instant::from_millis(1_799_053_200_000);
+const CLOSED: Instant = Instant::from_millis(1_799_226_000_000);
 const MERGED: PullState = PullState::Merged { at: CLOSED };
 const UNMERGED: PullState = PullState::Closed { at: CLOSED };
 const SCOPE: &str = "Shop-pr-{number}-*";
@@ -75,10 +76,13 @@ fn name(stack: &str) -> StackRef {
 }
 
 fn stack(suffix: &str) -> PreviewStack {
-    PreviewStack { last_push_at: Some(OPENED + HOUR), ..PreviewStack::named(name(suffix), BTreeSet::from([42])) }
+    PreviewStack {
+        last_push_at: Some(OPENED + Duration::from_hours(1)),
+        ..PreviewStack::named(name(suffix), BTreeSet::from([42]))
+    }
 }
 
-fn pushed(at: Millis) -> PreviewStack {
+fn pushed(at: Instant) -> PreviewStack {
     PreviewStack { last_push_at: Some(at), ..stack("Api") }
 }
 
@@ -86,7 +90,7 @@ fn deploying() -> Option<Lock> {
     Some(Lock { holder: "runner@ci:1".to_owned(), expires: true, is_of_ebb: false })
 }
 
-fn kept(until: Option<Millis>, who: &str) -> Option<Keep> {
+fn kept(until: Option<Instant>, who: &str) -> Option<Keep> {
     Some(Keep { until, who: who.to_owned() })
 }
 
@@ -98,8 +102,8 @@ fn pull(state: PullState) -> PullRequest {
     PullRequest { number: 42, repository: repository(1), opened_at: OPENED, state, is_labelled: false }
 }
 
-fn at(now: Millis) -> Terms {
-    Terms { grace: DAY, now, ..Terms::default() }
+fn at(now: Instant) -> Terms {
+    Terms { grace: days(1), now, ..Terms::default() }
 }
 
 fn judged(stacks: &[PreviewStack], pull: &PullRequest, terms: &Terms) -> Judgement {
@@ -118,16 +122,22 @@ fn stay(odd: &PreviewStack, pull: &PullRequest, terms: &Terms) -> Option<Stay> {
 
 #[test]
 fn one_stack_decides_about_the_whole_preview() {
-    let (api, until) = (name("Api"), CLOSED + 9 * DAY);
+    let (api, until) = (name("Api"), CLOSED + days(9));
     let is_kept = Stay::Kept { stack: api.clone(), who: "ana".to_owned(), until };
     let is_locked = Stay::Locked { stack: api.clone(), lock: deploying().unwrap() };
     let endless = Lock { holder: String::new(), expires: false, is_of_ebb: false };
     for (odd, expected) in [
         (stack("Api"), None),
         (pushed(OPENED), None),
-        (pushed(CLOSED + 6 * HOUR), None),
-        (pushed(OPENED - 1), Some(Stay::DeployedBeforeOpening { stack: api.clone(), at: OPENED - 1 })),
-        (pushed(CLOSED + 6 * HOUR + 1), Some(Stay::DeployedTooLate { stack: api.clone(), at: CLOSED + 6 * HOUR + 1 })),
+        (pushed(CLOSED + Duration::from_hours(6)), None),
+        (
+            pushed(OPENED - Duration::from_millis(1)),
+            Some(Stay::DeployedBeforeOpening { stack: api.clone(), at: OPENED - Duration::from_millis(1) }),
+        ),
+        (
+            pushed(CLOSED + Duration::from_hours(6) + Duration::from_millis(1)),
+            Some(Stay::DeployedTooLate { stack: api.clone(), at: CLOSED + Duration::from_hours(6) + Duration::from_millis(1) }),
+        ),
         (PreviewStack { last_push_at: None, ..stack("Api") }, Some(Stay::NoDate(api.clone()))),
         (PreviewStack { keep: kept(Some(until), "ana"), ..stack("Api") }, Some(is_kept.clone())),
         (PreviewStack { keep: kept(Some(until), "ana"), lock: deploying(), ..stack("Api") }, Some(is_kept)),
@@ -136,30 +146,36 @@ fn one_stack_decides_about_the_whole_preview() {
         (PreviewStack { lock: deploying(), last_push_at: None, ..stack("Api") }, Some(is_locked)),
         (PreviewStack { lock: Some(endless), ..stack("Api") }, Some(Stay::EndlessLock(api.clone()))),
     ] {
-        assert_eq!(stay(&odd, &pull(MERGED), &at(CLOSED + DAY)), expected);
-        assert_eq!(stay(&odd, &pull(UNMERGED), &Terms { grace: 0, ..at(CLOSED + DAY) }), expected);
-        assert_eq!(stay(&odd, &pull(PullState::Open), &at(CLOSED + DAY)), Some(Stay::Open));
-        assert_eq!(stay(&odd, &PullRequest { is_labelled: true, ..pull(MERGED) }, &at(CLOSED + DAY)), Some(Stay::Labelled));
+        assert_eq!(stay(&odd, &pull(MERGED), &at(CLOSED + days(1))), expected);
+        assert_eq!(stay(&odd, &pull(UNMERGED), &Terms { grace: Duration::ZERO, ..at(CLOSED + days(1)) }), expected);
+        assert_eq!(stay(&odd, &pull(PullState::Open), &at(CLOSED + days(1))), Some(Stay::Open));
+        assert_eq!(stay(&odd, &PullRequest { is_labelled: true, ..pull(MERGED) }, &at(CLOSED + days(1))), Some(Stay::Labelled));
     }
 }
 
 #[test]
 fn a_missing_date_counts_before_one_that_does_not_fit() {
     let undated = PreviewStack { last_push_at: None, ..stack("Web") };
-    assert_eq!(judged(&[pushed(OPENED - 1), undated], &pull(MERGED), &at(CLOSED)), Judgement::Stays(Stay::NoDate(name("Web"))));
+    assert_eq!(
+        judged(&[pushed(OPENED - Duration::from_millis(1)), undated], &pull(MERGED), &at(CLOSED)),
+        Judgement::Stays(Stay::NoDate(name("Web")))
+    );
 }
 
 #[test]
 fn a_kept_preview_names_its_longest_keep() {
     let keeps = [("Data", 72, "ana"), ("Api", 1, "ben")];
-    let stacks = keeps.map(|(suffix, hours, who)| PreviewStack { keep: kept(Some(CLOSED + hours * HOUR), who), ..stack(suffix) });
-    let longest = Stay::Kept { stack: name("Data"), who: "ana".to_owned(), until: CLOSED + 72 * HOUR };
+    let stacks = keeps.map(|(suffix, hours, who)| PreviewStack {
+        keep: kept(Some(CLOSED + Duration::from_hours(hours)), who),
+        ..stack(suffix)
+    });
+    let longest = Stay::Kept { stack: name("Data"), who: "ana".to_owned(), until: CLOSED + Duration::from_hours(72) };
     assert_eq!(judged(&stacks, &pull(MERGED), &at(CLOSED)), Judgement::Stays(longest));
 }
 
 #[test]
 fn a_stack_that_fits_two_numbers_has_no_say_in_the_dates_but_its_lock_counts() {
-    let shared = PreviewStack { numbers: BTreeSet::from([7, 42]), ..pushed(OPENED - HOUR) };
+    let shared = PreviewStack { numbers: BTreeSet::from([7, 42]), ..pushed(OPENED - Duration::from_hours(1)) };
     assert_eq!(stay(&shared, &pull(MERGED), &at(CLOSED)), None);
     assert_eq!(judged(std::slice::from_ref(&shared), &pull(MERGED), &at(CLOSED)), Judgement::Stays(Stay::Ambiguous));
     assert!(matches!(stay(&PreviewStack { lock: deploying(), ..shared }, &pull(MERGED), &at(CLOSED)), Some(Stay::Locked { .. })));
@@ -169,46 +185,55 @@ fn a_stack_that_fits_two_numbers_has_no_say_in_the_dates_but_its_lock_counts() {
 fn only_a_close_without_a_merge_has_a_grace() {
     let api = stack("Api");
     assert_eq!(stay(&api, &pull(MERGED), &at(CLOSED)), None);
-    assert_eq!(stay(&api, &pull(UNMERGED), &at(CLOSED + DAY - 1)), Some(Stay::Grace { until: CLOSED + DAY }));
-    assert_eq!(stay(&api, &pull(UNMERGED), &at(CLOSED + DAY)), None);
-    let behind_github = Terms { grace: 0, ..at(CLOSED - 5_000) };
+    assert_eq!(
+        stay(&api, &pull(UNMERGED), &at(CLOSED + days(1) - Duration::from_millis(1))),
+        Some(Stay::Grace { until: CLOSED + days(1) })
+    );
+    assert_eq!(stay(&api, &pull(UNMERGED), &at(CLOSED + days(1))), None);
+    let behind_github = Terms { grace: Duration::ZERO, ..at(CLOSED - Duration::from_secs(5)) };
     assert_eq!(stay(&api, &pull(UNMERGED), &behind_github), None);
 }
 
 #[test]
 fn each_deployment_within_the_grace_restarts_it_and_a_gap_ends_the_chain() {
-    let last = CLOSED + 40 * HOUR;
-    let chained = PreviewStack { pushes: vec![CLOSED + 20 * HOUR], ..pushed(last) };
-    assert_eq!(stay(&chained, &pull(UNMERGED), &at(last + HOUR)), Some(Stay::Grace { until: last + DAY }));
-    let dates = MadeWithin { from: OPENED, until: last + DAY };
-    assert_eq!(judged(&[chained], &pull(UNMERGED), &at(last + DAY)), Judgement::Due(dates));
-    for pushes in [vec![], vec![CLOSED + 25 * HOUR], vec![CLOSED + 10 * HOUR]] {
+    let last = CLOSED + Duration::from_hours(40);
+    let chained = PreviewStack { pushes: vec![CLOSED + Duration::from_hours(20)], ..pushed(last) };
+    assert_eq!(stay(&chained, &pull(UNMERGED), &at(last + Duration::from_hours(1))), Some(Stay::Grace { until: last + days(1) }));
+    let dates = MadeWithin { from: OPENED, until: last + days(1) };
+    assert_eq!(judged(&[chained], &pull(UNMERGED), &at(last + days(1))), Judgement::Due(dates));
+    for pushes in [vec![], vec![CLOSED + Duration::from_hours(25)], vec![CLOSED + Duration::from_hours(10)]] {
         let too_late = Stay::DeployedTooLate { stack: name("Api"), at: last };
-        assert_eq!(stay(&PreviewStack { pushes, ..pushed(last) }, &pull(UNMERGED), &at(last + 9 * DAY)), Some(too_late));
+        assert_eq!(stay(&PreviewStack { pushes, ..pushed(last) }, &pull(UNMERGED), &at(last + days(9))), Some(too_late));
     }
 }
 
 #[test]
 fn a_deployment_under_the_label_fits_and_starts_a_grace_also_after_a_merge() {
-    let (from, until) = (CLOSED + 3 * DAY, CLOSED + 9 * DAY);
+    let (from, until) = (CLOSED + days(3), CLOSED + days(9));
     let terms = |now| Terms { labels: vec![Labelled { from, until: Some(until) }], ..at(now) };
-    assert_eq!(stay(&pushed(until), &pull(MERGED), &terms(until + HOUR)), Some(Stay::Grace { until: until + DAY }));
-    assert_eq!(stay(&pushed(from), &pull(MERGED), &terms(until + HOUR)), None);
-    for outside in [from - 1, until + 1] {
+    assert_eq!(
+        stay(&pushed(until), &pull(MERGED), &terms(until + Duration::from_hours(1))),
+        Some(Stay::Grace { until: until + days(1) })
+    );
+    assert_eq!(stay(&pushed(from), &pull(MERGED), &terms(until + Duration::from_hours(1))), None);
+    for outside in [from - Duration::from_millis(1), until + Duration::from_millis(1)] {
         let too_late = Stay::DeployedTooLate { stack: name("Api"), at: outside };
-        assert_eq!(stay(&pushed(outside), &pull(MERGED), &terms(until + 9 * DAY)), Some(too_late));
+        assert_eq!(stay(&pushed(outside), &pull(MERGED), &terms(until + days(9))), Some(too_late));
     }
 }
 
 #[test]
 fn dates_that_do_not_fit_are_reported_within_the_grace_and_a_lock_is_not() {
-    let within_grace = at(CLOSED + HOUR);
-    assert!(matches!(stay(&pushed(OPENED - 1), &pull(UNMERGED), &within_grace), Some(Stay::DeployedBeforeOpening { .. })));
+    let within_grace = at(CLOSED + Duration::from_hours(1));
+    assert!(matches!(
+        stay(&pushed(OPENED - Duration::from_millis(1)), &pull(UNMERGED), &within_grace),
+        Some(Stay::DeployedBeforeOpening { .. })
+    ));
     let locked = PreviewStack { lock: deploying(), ..stack("Api") };
     assert!(matches!(stay(&locked, &pull(UNMERGED), &within_grace), Some(Stay::Grace { .. })));
 }
 
-fn record(state: PullState, seen_at: Millis) -> Record {
+fn record(state: PullState, seen_at: Instant) -> Record {
     Record {
         scope: SCOPE.to_owned(),
         number: 42,
@@ -234,7 +259,7 @@ fn the_later_answer_wins_in_any_order_and_the_last_use_is_remembered() {
     for order in [[open.clone(), merged.clone()], [merged.clone(), open]] {
         assert_eq!(records(1, order).previews, [Record { in_use_at: Some(OPENED), ..merged.clone() }]);
     }
-    let judged_earlier = Record { attention: Some(Attention::NotDeleted), ..record(MERGED, CLOSED - 1) };
+    let judged_earlier = Record { attention: Some(Attention::NotDeleted), ..record(MERGED, CLOSED - Duration::from_millis(1)) };
     assert_eq!(records(1, [merged, judged_earlier]).previews[0].attention, Some(Attention::NotDeleted));
 }
 
@@ -242,15 +267,15 @@ fn the_later_answer_wins_in_any_order_and_the_last_use_is_remembered() {
 fn another_repositorys_open_pull_request_spares_until_its_close_or_for_thirty_days() {
     let (open, names) = (record(PullState::Open, OPENED), BTreeSet::from([name("Api"), name("Data")]));
     let holds = |all: &[Records], now| open_elsewhere(all, 1, &names, now).is_some();
-    assert!(holds(&[records(2, [open.clone()])], OPENED + 30 * DAY - 1));
-    assert!(!holds(&[records(2, [open.clone()])], OPENED + 30 * DAY));
+    assert!(holds(&[records(2, [open.clone()])], OPENED + days(30) - Duration::from_millis(1)));
+    assert!(!holds(&[records(2, [open.clone()])], OPENED + days(30)));
     assert!(!holds(&[records(1, [open.clone()])], OPENED), "its own repository's");
     assert!(!holds(&[records(2, [open.clone(), record(MERGED, CLOSED)])], CLOSED));
     let with_new_patterns = Record { scope: "Shop-*-{number}-*".to_owned(), ..record(MERGED, CLOSED) };
     assert!(!holds(&[records(2, [open.clone(), with_new_patterns])], CLOSED));
     assert!(!holds(&[records(2, [Record { stacks: BTreeSet::from([name("Web")]), ..open }])], OPENED));
     assert!(holds(&[records(2, [Record { is_labelled: true, ..record(MERGED, CLOSED) }])], CLOSED));
-    assert!(holds(&[records(2, [Record { grace_until: Some(CLOSED + DAY), ..record(UNMERGED, CLOSED) }])], CLOSED));
+    assert!(holds(&[records(2, [Record { grace_until: Some(CLOSED + days(1)), ..record(UNMERGED, CLOSED) }])], CLOSED));
 }
 
 #[test]
@@ -261,14 +286,18 @@ fn a_sweep_starts_a_stack_only_on_a_fresh_answer_that_it_is_closed() {
     let check = |all: &[Records], now| closed.check_answer("Shop-pr-42-Api", "us-east-1", all, now);
     let merged = record(MERGED, CLOSED);
     assert_eq!(check(&[records(1, [merged.clone()])], CLOSED + OLDEST_ANSWER), Ok(()));
-    assert!(check(&[records(1, [merged.clone()])], CLOSED + OLDEST_ANSWER + 1).unwrap_err().is(Refusal::PreviewInUse));
+    assert!(
+        check(&[records(1, [merged.clone()])], CLOSED + OLDEST_ANSWER + Duration::from_millis(1))
+            .unwrap_err()
+            .is(Refusal::PreviewInUse)
+    );
     for all in [
         vec![],
         vec![records(2, [merged.clone()])],
         vec![records(1, [Record { scope: "Blog-{number}".to_owned(), ..merged.clone() }])],
         vec![records(1, [record(PullState::Open, CLOSED)])],
         vec![records(1, [Record { is_labelled: true, ..merged.clone() }])],
-        vec![records(1, [Record { grace_until: Some(CLOSED + DAY), ..record(UNMERGED, CLOSED) }])],
+        vec![records(1, [Record { grace_until: Some(CLOSED + days(1)), ..record(UNMERGED, CLOSED) }])],
         vec![records(1, [merged.clone()]), records(2, [record(PullState::Open, OPENED)])],
     ] {
         assert!(check(&all, CLOSED).unwrap_err().is(Refusal::PreviewInUse), "{all:?}");
@@ -281,9 +310,12 @@ fn a_night_is_expected_a_whole_number_of_days_after_the_last_one_for_three_days(
     let mut records = records(1, []);
     assert_eq!(records.night_after(SCOPE, CLOSED, CLOSED), None);
     records.nights.insert(SCOPE.to_owned(), CLOSED);
-    assert_eq!(records.night_after(SCOPE, 0, CLOSED), Some(CLOSED + DAY));
-    assert_eq!(records.night_after(SCOPE, CLOSED + 30 * HOUR, CLOSED + 6 * HOUR), Some(CLOSED + 2 * DAY));
-    assert_eq!(records.night_after(SCOPE, 0, CLOSED + 3 * DAY), None);
+    assert_eq!(records.night_after(SCOPE, Instant::EPOCH, CLOSED), Some(CLOSED + days(1)));
+    assert_eq!(
+        records.night_after(SCOPE, CLOSED + Duration::from_hours(30), CLOSED + Duration::from_hours(6)),
+        Some(CLOSED + days(2))
+    );
+    assert_eq!(records.night_after(SCOPE, Instant::EPOCH, CLOSED + days(3)), None);
 }
 
 #[test]
@@ -300,7 +332,7 @@ fn the_keep_and_the_lock_of_a_stack_that_has_only_leftovers_count_too() {
     assert!(matches!(judged(list.clone()), Judgement::Due(_)));
     assert!(matches!(judged(ListOfLeftovers { lock: deploying(), ..list.clone() }), Judgement::Stays(Stay::Locked { .. })));
     assert!(matches!(
-        judged(ListOfLeftovers { keep: kept(Some(CLOSED + DAY), "ana"), ..list }),
+        judged(ListOfLeftovers { keep: kept(Some(CLOSED + days(1)), "ana"), ..list }),
         Judgement::Stays(Stay::Kept { .. })
     ));
 }

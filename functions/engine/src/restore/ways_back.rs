@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_model::json::is_default;
-use ebb_model::{Millis, Options};
+use ebb_model::{Instant, Options};
 use serde::{Deserialize, Serialize};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -53,7 +53,7 @@ pub struct ForRestore {
     /// The data that is deleted. `None` if the records of the teardown are gone.
     pub empty: Option<Vec<String>>,
     /// 0 if it is not known.
-    pub torn_down_at: Millis,
+    pub torn_down_at: Instant,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,7 +107,7 @@ pub struct OldLogs {
     /// As in `stillInTheWay`.
     pub what: String,
     pub name: String,
-    pub left_at: Millis,
+    pub left_at: Instant,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_it_stays: Option<String>,
 }
@@ -141,7 +141,7 @@ pub enum LastPush {
 #[serde(rename_all = "camelCase", default)]
 pub struct WithData {
     /// When the life ended whose data this is.
-    pub deleted_at: Millis,
+    pub deleted_at: Instant,
     pub has_other_lives: bool,
     /// For `ebb save`.
     pub retain: Vec<String>,
@@ -203,9 +203,9 @@ impl WaysBack {
         self.with_data.as_ref().is_some_and(|way| !way.import.is_empty())
     }
 
-    /// Returns when the stack was torn down, or 0 if that is not known or the answer has no `for_restore`.
-    pub fn torn_down_at(&self) -> Millis {
-        self.for_restore.as_ref().map_or(0, |facts| facts.torn_down_at)
+    /// Returns when the stack was torn down, or `EPOCH` if that is not known or the answer has no `for_restore`.
+    pub fn torn_down_at(&self) -> Instant {
+        self.for_restore.as_ref().map_or(Instant::EPOCH, |facts| facts.torn_down_at)
     }
 }
 

@@ -68,7 +68,7 @@ fn causes(state: &IndexedRun<'_>, node: usize) -> Vec<Cause> {
     }
     let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
         // It stays only with another leftover, which gives it a cause.
-        _ if row.waited_for.is_some() && row.delete.started_at == 0 => &[],
+        _ if row.waited_for.is_some() && !row.delete.started_at.is_set() => &[],
         // It stays only because another entry for the same resource decides. That does not mean that a stack uses it.
         _ if listed.left_again.contains(state.id(node)) => &[Cause::Spared],
         Some(code) => causes_of(code),

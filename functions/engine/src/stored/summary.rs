@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::cdkd::deployment::Deployment;
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::cdkd::state::{Import, NewerSchema};
@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 pub struct StateSummary {
     pub region: Option<String>,
     /// When it was last written, according to the state.
-    pub last_modified: Option<Millis>,
+    pub last_modified: Option<Instant>,
     /// What the metadata of a state that was torn down in part says. Whoever reads the object sets this.
     pub before_teardown: Option<Deployment>,
     pub nested: bool,

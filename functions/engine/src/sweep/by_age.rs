@@ -3,7 +3,7 @@
 //!
 //! The sweep says so in the `context` of each teardown, where a mail or the history finds it without the sweep.
 
-use ebb_model::{Millis, Request, Scope};
+use ebb_model::{Instant, Request, Scope};
 
 use super::Location;
 
@@ -27,7 +27,7 @@ impl super::Sweep {
 }
 
 /// Returns the `lastModified` of the state that was old enough, or `None` unless a sweep has chosen the stack for its age.
-pub fn due_state(request: &Request) -> Option<Millis> {
+pub fn due_state(request: &Request) -> Option<Instant> {
     if request.context.is_chosen_for_age { request.expected_last_modified } else { None }
 }
 

@@ -9,7 +9,7 @@ use std::fmt::{Debug, Display};
 
 use ebb_model::cdkd::deployment::Deployment;
 use ebb_model::cdkd::tag_values::{TagValues, ValueHash};
-use ebb_model::{Millis, StateDoc, text};
+use ebb_model::{Instant, StateDoc, text};
 
 use super::excluded::Problem;
 use crate::StateSummary;
@@ -45,16 +45,16 @@ pub struct Due {
 /// The values from before a teardown in part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Remembered {
-    deployed_at: Millis,
+    deployed_at: Instant,
     values: TagValues,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum TagReading {
+pub(crate) enum TagReading<T> {
     /// No resource has the tag.
     Untagged,
     /// The date, the lifetime or the hash of the whole stack.
-    Is(u64),
+    Is(T),
     /// Someone has tried to tag it.
     Unknown(Unknown),
 }
@@ -147,7 +147,7 @@ impl Due {
     }
 
     /// When the stack is due. `deployed_at` is the time of its last deployment.
-    pub(crate) fn date(&self, tag: &str, deployed_at: Option<Millis>) -> TagReading {
+    pub(crate) fn date(&self, tag: &str, deployed_at: Option<Instant>) -> TagReading<Instant> {
         let values = self.values(deployed_at);
         match values.no_date {
             Some(cause) => unreadable(Problem::UnreadableDate, tag, cause),
@@ -156,7 +156,7 @@ impl Due {
     }
 
     /// How many seconds the stack lives after its last deployment.
-    pub(crate) fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> TagReading {
+    pub(crate) fn lifetime(&self, tag: &str, deployed_at: Option<Instant>) -> TagReading<u64> {
         let values = self.values(deployed_at);
         match values.no_lifetime {
             Some(cause) => unreadable(Problem::UnreadableLifetime, tag, cause),
@@ -165,12 +165,12 @@ impl Due {
     }
 
     /// The hash of the value of those resources that have the tag.
-    pub(crate) fn hash(&self, deployed_at: Option<Millis>) -> Option<ValueHash> {
+    pub(crate) fn hash(&self, deployed_at: Option<Instant>) -> Option<ValueHash> {
         self.values(deployed_at).hash
     }
 
     /// Whether no resource has the tag, and no teardown remembers it.
-    pub(super) fn is_missing(&self, deployed_at: Option<Millis>) -> bool {
+    pub(super) fn is_missing(&self, deployed_at: Option<Instant>) -> bool {
         self.values(deployed_at) == TagValues::default()
     }
 
@@ -186,7 +186,7 @@ impl Due {
     }
 
     /// Returns the tag's values, with those from before a teardown in part unless the stack was deployed since.
-    fn values(&self, deployed_at: Option<Millis>) -> TagValues {
+    fn values(&self, deployed_at: Option<Instant>) -> TagValues {
         // A deployment need not write every state of a stack, so old values can outlive it in a nested one.
         let remembered = self.remembered.filter(|remembered| Some(remembered.deployed_at) >= deployed_at);
         remembered.map_or(self.values, |remembered| self.values.and(remembered.values))
@@ -194,7 +194,7 @@ impl Due {
 
     /// Returns `value` as the reading of the whole stack, or `Unknown` if some resources lack the tag or only a similar key
     /// exists.
-    fn verdict(&self, tag: &str, value: Option<u64>, problem: Problem) -> TagReading {
+    fn verdict<T>(&self, tag: &str, value: Option<T>, problem: Problem) -> TagReading<T> {
         match (value, self.other_key(tag)) {
             (Some(value), _) => self.partly(tag).map_or(TagReading::Is(value), TagReading::Unknown),
             (None, Some(reason)) => TagReading::Unknown(Unknown { problem, cause: Some("OtherKey".to_owned()), reason }),
@@ -216,6 +216,6 @@ impl Due {
     }
 }
 
-fn unreadable(problem: Problem, tag: &str, cause: impl Debug + Display) -> TagReading {
+fn unreadable<T>(problem: Problem, tag: &str, cause: impl Debug + Display) -> TagReading<T> {
     TagReading::Unknown(Unknown { problem, cause: Some(format!("{cause:?}")), reason: format!("the tag {tag} {cause}") })
 }

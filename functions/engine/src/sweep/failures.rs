@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::{Millis, RunResult, Scope, StackRef, text};
+use ebb_model::{Instant, RunResult, Scope, StackRef, text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -32,7 +32,7 @@ struct Failure {
     stack: String,
     region: String,
     /// The start of the last sweep that left it.
-    at: Millis,
+    at: Instant,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     trimmed: Option<Trimmed>,
 }
@@ -68,7 +68,7 @@ impl Failures {
 
     /// Returns the list after a sweep that started `at` then: with the stacks that it has left, and without those that it has
     /// deleted. Its selection names every stack of the prefix, so the others are gone.
-    pub fn after(&self, at: Millis, select: &Select, selection: &Selection, groups: &[Group]) -> Failures {
+    pub fn after(&self, at: Instant, select: &Select, selection: &Selection, groups: &[Group]) -> Failures {
         let chosen = selection.chosen.iter().map(|one| (&one.stack, &one.region));
         let listed: Vec<_> = chosen.chain(selection.excluded.iter().map(|one| (&one.stack, &one.region))).collect();
         let mut stacks = self.stacks.clone();
@@ -89,7 +89,7 @@ impl Failures {
     }
 
     /// When a sweep last left the stack.
-    pub fn last(&self, tree: &Tree) -> Option<Millis> {
+    pub fn last(&self, tree: &Tree) -> Option<Instant> {
         self.for_stack(&tree.stack, &tree.region).map(|failure| failure.at)
     }
 

@@ -1,6 +1,6 @@
 //! Reads from the states of a stack what a teardown has to remember for later sweeps.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ebb_model::StateDoc;
 use ebb_model::cdkd::deployment::Deployment;
@@ -18,7 +18,8 @@ pub fn last_deployment<'a>(states: impl Iterator<Item = (&'a StateDoc, Option<&'
     let states: Vec<StateSummary> = states.map(summary).collect();
     let at = states.iter().filter_map(StateSummary::deployed_at).max()?;
     let remembered = states.iter().flat_map(|state| &state.before_teardown);
-    let remembered = remembered.flat_map(|earlier| [&earlier.due, &earlier.lifetimes, &earlier.hashes]).flat_map(BTreeMap::keys);
+    let remembered =
+        remembered.flat_map(|earlier| earlier.due.keys().chain(earlier.lifetimes.keys()).chain(earlier.hashes.keys()));
     let keys: BTreeSet<&String> = states.iter().flat_map(|state| state.tags.keys()).chain(remembered).collect();
     let tags = states.iter().map(|state| StackTags::from_summary(state, "")).fold(StackTags::default(), StackTags::and);
     let mut deployment = Deployment { at, ..Deployment::default() };
@@ -39,7 +40,10 @@ pub fn last_deployment<'a>(states: impl Iterator<Item = (&'a StateDoc, Option<&'
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::Millis;
+    use std::collections::BTreeMap;
+    use std::time::Duration;
+
+    use ebb_model::Instant;
     use ebb_model::cdkd::deployment::DEPLOYED_AT;
     use ebb_model::cdkd::tag_values::{NO_SINGLE_VALUE, hash};
     use serde_json::json;
@@ -48,9 +52,8 @@ mod tests {
     use crate::sweep::last_deployment::last_deployment;
     use crate::sweep::testing::{NOW, Stack, stack};
 
-    const HOUR: Millis = 3_600_000;
     /// The end of 2020-01-01.
-    const DUE_2020: Millis = 1_577_923_200_000;
+    const DUE_2020: Instant = Instant::from_millis(1_577_923_200_000);
 
     fn deployment_from(states: &[(Stack, Option<Deployment>)]) -> Deployment {
         let docs: Vec<StateDoc> = states.iter().map(|(stack, _)| stack.doc()).collect();
@@ -62,8 +65,12 @@ mod tests {
         let root = stack("Web").written(100).tagged(json!({"after": "2019-01-01", "only-here": "2020-01-01", "team": "a"}));
         let nested = stack("Web~Api").written(90).tagged(json!({"after": "2020-01-01", "team": "a"}));
         let hashes = [("after".to_owned(), NO_SINGLE_VALUE), ("team".to_owned(), hash("team", "a"))].into();
-        let expected =
-            Deployment { at: NOW - 90 * HOUR, due: [("after".to_owned(), DUE_2020)].into(), hashes, ..Deployment::default() };
+        let expected = Deployment {
+            at: NOW - Duration::from_hours(90),
+            due: [("after".to_owned(), DUE_2020)].into(),
+            hashes,
+            ..Deployment::default()
+        };
         assert_eq!(deployment_from(&[(root, None), (nested, None)]), expected);
     }
 
@@ -77,21 +84,29 @@ mod tests {
     #[test]
     fn the_metadata_is_ascii_fits_and_reads_back() {
         let tags: BTreeMap<_, _> = [("a=b&c ü".to_owned(), 1), ("teardown-after".to_owned(), 2)].into();
-        let mut deployment = Deployment { at: 7, due: tags.clone(), lifetimes: tags.clone(), hashes: tags };
+        let mut deployment = Deployment {
+            at: Instant::from_millis(7),
+            due: tags.iter().map(|(tag, at)| (tag.clone(), Instant::from_millis(*at))).collect(),
+            lifetimes: tags.clone(),
+            hashes: tags,
+        };
         assert!(deployment.metadata().values().all(|value| value.is_ascii()));
         assert_eq!(Deployment::from_metadata(&deployment.metadata()).as_ref(), Some(&deployment));
 
         deployment.due.extend((0..50).map(|n| (format!("{n}{}", "ü".repeat(100)), DUE_2020)));
-        deployment.hashes.extend((0..500).map(|n| (n.to_string(), DUE_2020)));
+        deployment.hashes.extend((0..500).map(|n| (n.to_string(), DUE_2020.as_millis())));
         let metadata = deployment.metadata();
         assert!(metadata.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>() < 1_900);
-        assert_eq!(Deployment::from_metadata(&metadata).unwrap().due["teardown-after"], 2);
+        assert_eq!(Deployment::from_metadata(&metadata).unwrap().due["teardown-after"], Instant::from_millis(2));
     }
 
     #[test]
     fn the_date_of_s3_stands_in_for_a_missing_time() {
         let metadata = BTreeMap::from([(DEPLOYED_AT.to_owned(), "5".to_owned())]);
-        assert_eq!(Deployment::from_metadata(&metadata), Some(Deployment { at: 5, ..Deployment::default() }));
+        assert_eq!(
+            Deployment::from_metadata(&metadata),
+            Some(Deployment { at: Instant::from_millis(5), ..Deployment::default() })
+        );
         assert_eq!(Deployment::from_metadata(&BTreeMap::new()), None);
     }
 }

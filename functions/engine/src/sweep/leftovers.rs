@@ -1,10 +1,12 @@
 //! A sweep with `onlyLeftovers`. It chooses among the lists of leftovers as another sweep does among the states, and its ages are
 //! those of the entries.
 
+use std::time::Duration;
+
 use ebb_model::request::input::require;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::text::count;
-use ebb_model::{Millis, Options, RequestOption, Result, Run, Scope, StackRef, text};
+use ebb_model::{Instant, Options, RequestOption, Result, Run, Scope, StackRef, text};
 
 use super::excluded::{Excluded, ExclusionReason};
 use super::failures::Failures;
@@ -17,7 +19,7 @@ use crate::retention::chosen::ChosenLeftovers;
 use crate::stored::list::{Entry, Kind};
 
 /// A little less than a week, so that a weekly schedule does not miss it by seconds.
-const ASK_AGAIN: Millis = 156 * 3_600_000;
+const ASK_AGAIN: Duration = Duration::from_hours(156);
 
 impl Sweep {
     pub fn scope(&self) -> Scope {
@@ -28,18 +30,18 @@ impl Sweep {
     /// enough. What is left during the sweep or its notice stays.
     pub fn options_for(&self, location: usize, stack: &str, region: &str) -> Options {
         let select = self.locations.get(location).map(|location| &location.select);
-        let age = select.and_then(|select| select.older_than).unwrap_or(0).saturating_mul(1000);
+        let age = Duration::from_secs(select.and_then(|select| select.older_than).unwrap_or(0));
         let before = |only| {
             let given = if let OnlyLeftovers::Before(time) = only { Some(time) } else { None };
             let others = given.into_iter().chain(select.and_then(|select| select.deployed_before));
-            OnlyLeftovers::Before(others.fold(self.timestamp.saturating_sub(age), Millis::min))
+            OnlyLeftovers::Before(others.fold(self.timestamp - age, Instant::min))
         };
         let mut options = Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() };
         let Some(closed) = select.and_then(|select| select.closed.as_ref()) else { return options };
         if self.scope() == Scope::Leftovers {
             // Nothing was made at the start of 1970, so a stack that belongs to no closed preview loses no leftover.
             let dates = closed.find(stack, region).map(|(preview, _)| preview.made_within);
-            options.made_within = Some(dates.unwrap_or(MadeWithin { from: 0, until: 0 }));
+            options.made_within = Some(dates.unwrap_or(MadeWithin { from: Instant::EPOCH, until: Instant::EPOCH }));
         } else {
             options.spares_imported = closed.deletes_everything;
         }
@@ -69,7 +71,7 @@ pub fn tree(StackRef { stack, region }: &StackRef, entries: Result<&[Entry]>) ->
 
 /// Does what `pick` does, but only by name, region and exclusion. The name of a root stack also selects the lists of its nested
 /// stacks.
-pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
+pub fn pick_lists(trees: &[Tree], select: &Select, now: Instant) -> (Vec<usize>, Vec<Excluded>) {
     pick(trees, &Select { older_than: None, deployed_before: None, ..select.clone() }, now)
 }
 
@@ -82,8 +84,7 @@ pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &ChosenLeftovers, failures
     let refused_at =
         choice.listed.entries.values().filter_map(|entry| entry.refused_by_aws(run)).map(|refusal| refusal.since).max();
     let last = failures.last(tree).max(refused_at).max((!choice.has_any()).then_some(left_at));
-    run.options.only_leftovers.is_some_and(|only| only.takes(left_at))
-        && last.is_none_or(|at| run.timestamp.saturating_sub(at) >= ASK_AGAIN)
+    run.options.only_leftovers.is_some_and(|only| only.takes(left_at)) && last.is_none_or(|at| run.timestamp - at >= ASK_AGAIN)
 }
 
 /// Why a list is not chosen whose entries are due, but needed.

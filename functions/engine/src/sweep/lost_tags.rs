@@ -1,7 +1,7 @@
 //! Stacks that look untagged although they were tagged for the sweep: a teardown has deleted the resources with the tag, or only
 //! what a failed deployment left has it. The sweep does not delete them, because nothing recorded says that the whole stack is due.
 
-use ebb_model::{Millis, RunResult, StateDoc};
+use ebb_model::{Instant, RunResult, StateDoc};
 
 use super::due::StackTags;
 use super::select::{Excluded, Problem, pick};
@@ -15,12 +15,12 @@ pub struct Untagged<'a> {
     facts: &'a Facts,
     /// The conditions with these tags.
     missing: Select,
-    now: Millis,
+    now: Instant,
 }
 
 impl<'a> Untagged<'a> {
     /// Returns the stack if only tags that none of its resources has keep `select` from picking it, and otherwise `None`.
-    pub fn from_tree(tree: &'a Tree, select: &Select, now: Millis) -> Option<Self> {
+    pub fn from_tree(tree: &'a Tree, select: &Select, now: Instant) -> Option<Self> {
         let facts = tree.facts.as_ref().ok()?;
         let is_missing = |tag: &String| facts.tags.get(tag).is_missing(facts.deployed_at);
         let mut met = select.clone();
@@ -64,7 +64,7 @@ impl<'a> Untagged<'a> {
     }
 
     /// Says whether the stack would meet the `missing` conditions with these tags and this time of deployment.
-    fn is_due_with(&self, tags: StackTags, deployed_at: Option<Millis>) -> bool {
+    fn is_due_with(&self, tags: StackTags, deployed_at: Option<Instant>) -> bool {
         let due = self.missing.due_tag.as_ref().map(|tag| tags.get(tag)).unwrap_or_default();
         let facts = Facts { tags, due, deployed_at, ..self.facts.clone() };
         is_picked(&Tree { facts: Ok(facts), ..self.tree.clone() }, &self.missing, self.now)
@@ -105,6 +105,6 @@ pub enum LostTags {
     OnlyRemnants,
 }
 
-fn is_picked(tree: &Tree, select: &Select, now: Millis) -> bool {
+fn is_picked(tree: &Tree, select: &Select, now: Instant) -> bool {
     !pick(std::slice::from_ref(tree), select, now).0.is_empty()
 }

@@ -34,12 +34,13 @@ pub use total_limit::OVER_TOTAL_LIMIT;
 pub mod testing;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 pub use conditions::age::Pushes;
 pub use conditions::pull_requests::SeenInUse;
 use ebb_model::request::{NameInSweep, is_first_hand};
 use ebb_model::time::age::in_words;
-use ebb_model::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id, text};
+use ebb_model::{ExecutionArn, Instant, Options, Result, RunError, RunResult, Target, account_of_role, run_id, text};
 pub use losses::{Losses, deleted_data, losses, losses_of_leftovers};
 pub use lost_data::{Safeguards, is_cut, lost_data};
 pub use request::SweepRequest;
@@ -62,12 +63,12 @@ pub struct Sweep {
     pub execution: String,
     pub name: String,
     /// When the execution started. Ages and due dates are compared with this time.
-    pub timestamp: Millis,
+    pub timestamp: Instant,
     /// Only choose, order and plan, and change nothing.
     pub dry_run: bool,
     /// The sweep announces what it will delete, and waits until then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub notice_until: Option<Millis>,
+    pub notice_until: Option<Instant>,
     /// The guardrail `MaxStacks`, if a dry run chose more stacks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub over_max_stacks: Option<usize>,
@@ -147,7 +148,7 @@ pub struct Select {
     /// Only stacks whose last change was deployed before this time, in milliseconds since 1970. With the time of a dry run, a stack
     /// that was deployed after it stays.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub deployed_before: Option<Millis>,
+    pub deployed_before: Option<Instant>,
     /// Only stacks whose date in this tag is over, for example `teardown-after` with the value `2026-11-30`. The day ends in
     /// UTC, unless the value has a zone (`2026-11-30+01:00`). Other forms work if they have one meaning. Every resource
     /// that has tags must have this one, and so must every resource that can hold data: use `Tags.of(stack).add(…)`. Types
@@ -190,16 +191,16 @@ impl Location {
 impl Sweep {
     /// Makes the sweep of an execution, or refuses a request whose `select` or accounts are not valid. `default_prefix` is the
     /// installation's.
-    pub fn begin(mut request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
+    pub fn begin(mut request: SweepRequest, execution: &str, started_at: Instant, default_prefix: &str) -> Result<Self> {
         request.partition = ExecutionArn::parse(execution).map(|arn| arn.partition.to_owned());
         request.home = ExecutionArn::parse(execution).map(|arn| arn.account.to_owned());
-        let notice = request.notice_hours * 3_600_000;
+        let notice = Duration::from_hours(request.notice_hours);
         Ok(Sweep {
             sweep_id: run_id(execution, started_at),
             execution: execution.to_owned(),
             timestamp: started_at,
             dry_run: request.dry_run,
-            notice_until: (notice > 0 && !request.dry_run).then_some(started_at + notice),
+            notice_until: (!notice.is_zero() && !request.dry_run).then_some(started_at + notice),
             over_max_stacks: None,
             origin: None,
             denied_options: Vec::new(),

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, Options, Refusal, Result, RunError, text};
+use ebb_model::{Instant, Options, Refusal, Result, RunError, text};
 use serde::{Deserialize, Serialize};
 
 use super::excluded::{Excluded, ExclusionReason};
@@ -30,7 +30,7 @@ pub struct SweepPlan {
 pub struct PlannedStack {
     pub report: StackReport,
     /// When each of its states was last written, by stack.
-    pub written: BTreeMap<String, Option<Millis>>,
+    pub written: BTreeMap<String, Option<Instant>>,
 }
 
 /// What the plan allows the teardown of one stack.

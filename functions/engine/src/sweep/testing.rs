@@ -1,9 +1,10 @@
 //! Helpers for the tests of sweeps: stacks as a listing finds them, and a sweep of them.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::cdkd::deployment::Deployment;
-use ebb_model::{Layout, RunError, RunResult, StateDoc};
+use ebb_model::{Instant, Layout, RunError, RunResult, StateDoc};
 use serde_json::{Value, json};
 
 use super::select::{Forecast, Selection, pick, settle};
@@ -13,9 +14,8 @@ use crate::StateSummary;
 use crate::stack_order::group::Group;
 use crate::sweep::last_deployment::last_deployment;
 
-pub(crate) const NOW: u64 = 1_786_786_212_123;
+pub(crate) const NOW: Instant = Instant::from_millis(1_786_786_212_123);
 pub(super) const REGION: &str = "us-east-1";
-const HOUR: u64 = 3_600_000;
 
 /// A stack for a test: its name, and what is unusual about it.
 #[derive(Clone)]
@@ -29,7 +29,7 @@ pub struct Stack {
 
 pub fn stack(name: &str) -> Stack {
     let rows = json!({"Queue": {"physicalId": "q", "resourceType": "AWS::SQS::Queue", "properties": {}, "dependencies": []}});
-    let body = json!({"version": 9, "stackName": name, "region": REGION, "resources": rows, "outputs": {}, "lastModified": NOW - 100 * HOUR});
+    let body = json!({"version": 9, "stackName": name, "region": REGION, "resources": rows, "outputs": {}, "lastModified": NOW - Duration::from_hours(100)});
     Stack { name: name.to_owned(), region: REGION, body, withheld: None, before_teardown: None }
 }
 
@@ -70,7 +70,7 @@ impl Stack {
 
     /// Last written so many hours ago.
     pub(super) fn written(self, hours_ago: u64) -> Stack {
-        self.with("lastModified", (NOW - hours_ago * HOUR).into())
+        self.with("lastModified", json!(NOW - Duration::from_hours(hours_ago)))
     }
 
     /// With tags on its resource.
@@ -87,10 +87,10 @@ impl Stack {
     }
 
     /// Torn down in part just now. It was deployed so many hours ago, and was due by these tags.
-    pub(super) fn trimmed(self, hours_ago: u64, due: &[(&str, u64)]) -> Stack {
+    pub(super) fn trimmed(self, hours_ago: u64, due: &[(&str, Instant)]) -> Stack {
         let due = due.iter().map(|(tag, at)| ((*tag).to_owned(), *at)).collect();
         Stack {
-            before_teardown: Some(Deployment { at: NOW - hours_ago * HOUR, due, ..Deployment::default() }),
+            before_teardown: Some(Deployment { at: NOW - Duration::from_hours(hours_ago), due, ..Deployment::default() }),
             ..self.written(0)
         }
     }

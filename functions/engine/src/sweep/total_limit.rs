@@ -5,11 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_model::time::days;
+
 use super::select::Excluded;
 use super::{Chosen, Selection, Sweep};
 use crate::stack_order;
 
-const DAY: u64 = 86_400_000;
 pub const OVER_TOTAL_LIMIT: &str = "`totalLimit` is reached";
 
 impl Sweep {
@@ -18,7 +19,7 @@ impl Sweep {
     pub(crate) fn shares(&self, chosen: &[usize]) -> Vec<usize> {
         let Some(limit) = self.total_limit.filter(|limit| chosen.iter().sum::<usize>() > *limit) else { return chosen.to_vec() };
         let mut waiting: Vec<usize> = (0..chosen.len()).filter(|n| chosen[*n] > 0).collect();
-        let first = usize::try_from(self.timestamp / DAY).unwrap_or_default() % waiting.len();
+        let first = usize::try_from(self.timestamp.as_secs() / days(1).as_secs()).unwrap_or_default() % waiting.len();
         waiting.rotate_left(first);
         let turns = (0..limit).flat_map(|round| waiting.iter().filter(move |n| chosen[**n] > round));
         let mut shares = vec![0; chosen.len()];
@@ -109,11 +110,13 @@ impl Selection {
 
 #[cfg(test)]
 mod tests {
+    use ebb_model::Instant;
+
     use super::*;
     use crate::sweep::testing::{chosen, everything, excluded, selection, stack};
 
     fn shares(total_limit: Option<usize>, day: u64, chosen: &[usize]) -> Vec<usize> {
-        Sweep { total_limit, timestamp: day * DAY, ..Sweep::default() }.shares(chosen)
+        Sweep { total_limit, timestamp: Instant::EPOCH + days(day), ..Sweep::default() }.shares(chosen)
     }
 
     #[test]

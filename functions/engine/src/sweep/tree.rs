@@ -6,7 +6,7 @@ use ebb_model::cdkd::owner::only_owner;
 use ebb_model::cdkd::state::{Schemas, imports_of};
 use ebb_model::cdkd::unfinished;
 use ebb_model::id::nesting;
-use ebb_model::{Layout, Millis, Result, RunError, StackRef, StateDoc, root_of, text};
+use ebb_model::{Instant, Layout, Result, RunError, StackRef, StateDoc, root_of, text};
 
 use super::due::{Due, StackTags};
 use super::{Pushes, SeenInUse};
@@ -34,9 +34,9 @@ pub struct Facts {
     pub termination_protection: bool,
     /// Whether its cdkd may be too old to record `terminationProtection`.
     pub may_hide_protection: bool,
-    pub last_modified: Option<Millis>,
+    pub last_modified: Option<Instant>,
     /// When it was last deployed. A teardown in part changes `last_modified`, but not this.
-    pub deployed_at: Option<Millis>,
+    pub deployed_at: Option<Instant>,
     /// They count for its age, but never raise `deployed_at`, which says how old its resources can be.
     pub pushes: Pushes,
     /// The pull requests that have reported it. They are read together with the pushes.
@@ -129,7 +129,7 @@ impl ListedState {
         ListedState { stack, region, facts, reads: Reads { known, ..Reads::default() } }
     }
 
-    fn last_modified(&self) -> Option<Millis> {
+    fn last_modified(&self) -> Option<Instant> {
         self.facts.as_ref().ok().and_then(|facts| facts.last_modified)
     }
 
@@ -160,7 +160,7 @@ pub struct Tree {
     pub facts: Result<Facts>,
     pub reads: Reads,
     /// When each of its states was last written, by stack. `None` when a state has no time or cannot be read.
-    pub written: BTreeMap<String, Option<Millis>>,
+    pub written: BTreeMap<String, Option<Instant>>,
 }
 
 impl Tree {
@@ -180,7 +180,7 @@ impl Tree {
         self.facts.as_ref().ok()?.detached_from.as_deref()
     }
 
-    pub fn deployed_at(&self) -> Option<Millis> {
+    pub fn deployed_at(&self) -> Option<Instant> {
         self.facts.as_ref().ok()?.deployed_at
     }
 

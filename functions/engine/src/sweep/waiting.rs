@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::{Millis, RunResult, root_of, text};
+use ebb_model::{Instant, RunResult, root_of, text};
 
 use super::excluded::{Excluded, Problem};
 use super::select::{Forecast, pick};
@@ -40,7 +40,7 @@ pub struct Claim {
 /// Whether the stack meets every condition once it is old enough.
 pub fn is_picked_in_time(tree: &Tree, select: &Select) -> bool {
     let select = Select { deployed_before: None, ..select.clone() };
-    !pick(std::slice::from_ref(tree), &select, Millis::MAX).0.is_empty()
+    !pick(std::slice::from_ref(tree), &select, Instant::MAX).0.is_empty()
 }
 
 /// Why a stack is torn down before another one.

@@ -8,7 +8,7 @@ use ebb_model::cdkd::resource::holds_mask;
 use ebb_model::cdkd::service_token;
 use ebb_model::cdkd::state::{NoAddress, Origin};
 use ebb_model::provider::snapshot;
-use ebb_model::{Caution, Code, Millis, Preflight, ProvisionedBy, Resource, Row, Run, Scope, text};
+use ebb_model::{Caution, Code, Instant, Preflight, ProvisionedBy, Resource, Row, Run, Scope, text};
 
 use super::{helpers, remnants};
 use crate::marks::choices;
@@ -47,7 +47,7 @@ fn known_problem(row: &Resource) -> Option<Preflight> {
 }
 
 /// The record before the first plan. `digests` are those of the state files, read while the run holds the lock.
-pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Millis) -> RunRecord {
+pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Instant) -> RunRecord {
     let links = Links::from_graph(graph, &run.region);
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
     let unmatched = run.options.resource_timeout.unmatched(graph.nodes().iter().map(|node| node.row.resource_type.as_str()));

@@ -2,10 +2,11 @@
 //! resources are settled.
 
 use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
 
 use ebb_model::id::nesting;
 use ebb_model::time::words;
-use ebb_model::{Code, DeleteError, Millis, Reason, Scope, text};
+use ebb_model::{Code, DeleteError, Instant, Reason, Scope, text};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
@@ -16,11 +17,11 @@ use crate::stored::record::Existence;
 use crate::{ResourceRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
-const RESTORE: Millis = 5 * 60_000;
+const RESTORE: Duration = Duration::from_mins(5);
 /// How long the worker may be unable to read the state or to use its role.
-const LONGEST_UNAVAILABLE: Millis = 10 * 60_000;
+const LONGEST_UNAVAILABLE: Duration = Duration::from_mins(10);
 /// How long AWS may throttle a delete before its timeout begins. A thousand REST APIs take more than eight hours.
-const LONGEST_THROTTLE: Millis = 12 * 3_600_000;
+const LONGEST_THROTTLE: Duration = Duration::from_hours(12);
 
 /// Fails the deletes that are still in progress after their type's timeout, and notes how long the others may take. The resource
 /// stays in the state, and AWS may still delete it. This is checked only for resources that have just `answered`: another one may
@@ -29,21 +30,20 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
     for node in answered {
         let in_progress = |r: &&ResourceRecord| r.status == Status::InProgress && !r.has_reason(Code::WorkerCrashed);
         let Some(resource) = state.row(node).filter(in_progress) else { continue };
-        if resource.check.unknown_since > 0 && state.record.at.saturating_sub(resource.check.unknown_since) >= LONGEST_UNAVAILABLE
-        {
+        if resource.check.unknown_since.is_set() && state.record.at - resource.check.unknown_since >= LONGEST_UNAVAILABLE {
             let message = format!("for 10 minutes: {}", resource.message.as_deref().unwrap_or("no answer"));
             state.settle(node, Status::Failed, Code::Unavailable, message);
             continue;
         }
         let timeout = state.timeout(node);
         // While AWS throttles every call, the delete has not begun.
-        let begun_at = if resource.delete.accepted_at > 0 {
+        let begun_at = if resource.delete.accepted_at.is_set() {
             resource.delete.accepted_at
         } else {
             resource.delete.started_at + LONGEST_THROTTLE
         };
         let begun_at = resource.begun_again_at().unwrap_or(begun_at);
-        let elapsed = state.record.at.saturating_sub(begun_at);
+        let elapsed = state.record.at - begun_at;
         let context = &resource.delete.callback_context;
         let failure = match &context.failure {
             Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
@@ -51,11 +51,11 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
             _ => {
                 let error_deadline = context.error.as_ref().and_then(|error| error.until);
                 let worker_deadline =
-                    (resource.check.unknown_since > 0).then_some(resource.check.unknown_since + LONGEST_UNAVAILABLE);
-                let delete_deadline = begun_at + timeout + if context.failure.is_some() { RESTORE } else { 0 };
+                    (resource.check.unknown_since.is_set()).then_some(resource.check.unknown_since + LONGEST_UNAVAILABLE);
+                let delete_deadline = begun_at + timeout + if context.failure.is_some() { RESTORE } else { Duration::ZERO };
                 if let Some(resource) = state.row_mut(node) {
                     resource.delete.waits_until =
-                        error_deadline.into_iter().chain(worker_deadline).fold(delete_deadline, Millis::min);
+                        error_deadline.into_iter().chain(worker_deadline).fold(delete_deadline, Instant::min);
                 }
                 continue;
             }
@@ -78,7 +78,7 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
 
 /// Returns the error of a delete that has taken too long: `HoldsRetained` if it is in use and a retained resource needs it, and
 /// otherwise `ResourceTimeout`.
-fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Millis) -> DeleteError {
+fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Duration) -> DeleteError {
     let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
     let is_said = matches!(&resource.reason, Some(Reason::Aws(code)) if !ebb_catalog::THROTTLES.contains(&code.as_str()));

@@ -137,7 +137,7 @@ pub(super) fn about_stack<'r>(
             question.parts.push(fingerprint);
         }
         // A result that comes from the state takes the place of a check.
-        if record.check.result.is_none() || record.check.checked_at > 0 {
+        if record.check.result.is_none() || record.check.checked_at.is_set() {
             askers.push((node, frontier::has_preflight(run_record, record)));
         }
     }
@@ -223,7 +223,7 @@ pub(super) fn question(
     }
     let emptied = if is_emptier { helpers::target(graph, links, node).and_then(|target| rows[target]) } else { None };
     let has_answer = emptied.into_iter().chain([row]).any(|row| frontier::is_checked(record, row));
-    let has_begun = row.delete.accepted_at > 0 || !row.delete.callback_context.is_empty();
+    let has_begun = row.delete.accepted_at.is_set() || !row.delete.callback_context.is_empty();
     (!has_answer && !has_begun).then_some(OwnerQuestion::Also)
 }
 

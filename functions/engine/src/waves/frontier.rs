@@ -1,9 +1,11 @@
 //! Chooses what to do next: all deletes that can begin, and all deletes in progress that are due for a poll.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::cdkd::kms::can_encrypt;
-use ebb_model::{Code, DeleteError, Millis, Preflight, Run, Scope};
+use ebb_model::time::rounded_up;
+use ebb_model::{Code, DeleteError, Instant, Preflight, Run, Scope};
 
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
@@ -20,11 +22,11 @@ const ROOM_FOR_IDS: usize = 3;
 /// The same for the longest `afterPlans`.
 const ROOM_FOR_PLANS: usize = 8;
 /// Polls that fall this close together share a wave.
-const TOGETHER: Millis = 500;
+const TOGETHER: Duration = Duration::from_millis(500);
 /// The longest single wait. After it, the planner reads the lock.
-const MAX_WAIT: Millis = 120_000;
+const MAX_WAIT: Duration = Duration::from_mins(2);
 /// How old a preflight check may be when the delete begins.
-pub(super) const FRESH: Millis = 5 * 60_000;
+pub(super) const FRESH: Duration = Duration::from_mins(5);
 const PAUSED_WAIT: u64 = 60;
 
 /// How many events the history gets for a plan, for a wave, for each task of the wave, and for a wait.
@@ -37,7 +39,8 @@ const WAIT_EVENTS: u64 = 2;
 pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
     let dry_run = state.record.run.dry_run;
-    let has_begun = state.has_deleted || state.rows().any(|(_, row)| row.delete.started_at > 0 || row.status == Status::Deleted);
+    let has_begun =
+        state.has_deleted || state.rows().any(|(_, row)| row.delete.started_at.is_set() || row.status == Status::Deleted);
     // After the first delete, each task makes its own check.
     let mut tasks = if has_begun { Vec::new() } else { without_preflight(state) };
     let is_preflight = !tasks.is_empty();
@@ -85,7 +88,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
             return choose(state, context);
         }
         if is_last && super::giving_up::give_up(state, &blocking_states) {
-            return wait_until(state.record, state.record.at + 1);
+            return wait_until(state.record, state.record.at + Duration::from_millis(1));
         }
     }
     if tasks.is_empty() {
@@ -149,14 +152,14 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     state.record.wave += 1;
     let (at, wave) = (state.record.at, state.record.wave);
     for node in tasks {
-        if !is_preflight && state.row(node).is_some_and(|row| row.delete.started_at == 0) {
+        if !is_preflight && state.row(node).is_some_and(|row| !row.delete.started_at.is_set()) {
             let by = state.last_before(node);
             state.waited_for(node, by);
         }
         if let Some(resource) = state.row_mut(node) {
             resource.check.is_in_flight = is_preflight;
-            resource.delete.max_wait_ms = waits.get(&node).copied().unwrap_or(0);
-            if resource.delete.started_at == 0 {
+            resource.delete.max_wait = waits.get(&node).copied().unwrap_or_default();
+            if !resource.delete.started_at.is_set() {
                 resource.delete.started_at = at;
                 resource.delete.wave = wave;
             }
@@ -200,7 +203,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         None => true,
         Some(Preflight::Unknown { .. }) => row.delete.next_poll_at <= record.at + TOGETHER,
         // Some results come from the state, not from AWS, and do not need a new check.
-        Some(_) => row.check.checked_at > 0 && row.check.checked_at < record.checks_from,
+        Some(_) => row.check.checked_at.is_set() && row.check.checked_at < record.checks_from,
     };
     let asker = cloudformation::about_stack(record, state.graph, &state.links, |n| state.row(n)).map(|(node, _)| node);
     let is_needed = |n: usize, row| {
@@ -231,7 +234,7 @@ pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
         && (row.is_remnant
             || ebb_catalog::is_account_setting(&row.resource_type)
             || row.foreseen.has_mask
-            || record.deployed_at > 0 && ebb_catalog::is_compared(&row.resource_type))
+            || record.deployed_at.is_set() && ebb_catalog::is_compared(&row.resource_type))
     {
         return true;
     }
@@ -304,7 +307,7 @@ fn due(state: &PlanState<'_>) -> Vec<usize> {
 }
 
 /// What to do without a task: wait for the next poll or for `next_start`, when a rate limit lets a delete begin, or finish.
-fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
+fn idle(state: &PlanState<'_>, next_start: Option<Instant>) -> Answer {
     let in_progress = state.rows().map(|(_, row)| row).filter(|row| row.is_polled());
     let next_poll = in_progress.chain(unchecked(state)).map(|row| row.delete.next_poll_at).min();
     match next_poll.into_iter().chain(next_start).min() {
@@ -314,7 +317,7 @@ fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
 }
 
 /// A wait of at most [`MAX_WAIT`], so that the planner reads the lock in between. If the history is full, a new segment.
-pub(super) fn wait_until(record: &RunRecord, until: Millis) -> Answer {
-    let wait = until.saturating_sub(record.at).clamp(1, MAX_WAIT);
-    budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: wait.div_ceil(1000) })
+pub(super) fn wait_until(record: &RunRecord, until: Instant) -> Answer {
+    let wait = (until - record.at).clamp(Duration::from_millis(1), MAX_WAIT);
+    budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: rounded_up(wait, Duration::from_secs(1)) })
 }

@@ -11,9 +11,10 @@
 //!   function. The part counts as deleted when its whole is gone, and has failed if that stays.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_catalog::helpers::Helper;
-use ebb_model::{Caution, Code, Millis, Reason, Remedy, Row, text};
+use ebb_model::{Caution, Code, Instant, Reason, Remedy, Row, text};
 
 use super::plan_state::PlanState;
 use crate::graph::reached;
@@ -22,9 +23,9 @@ use crate::retention::after_calls;
 use crate::{Graph, ResourceRecord, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
-const PATIENCE: Millis = 5 * 60_000;
+const PATIENCE: Duration = Duration::from_mins(5);
 /// How long the run retries the delete of a part after a conflict, if AWS also deletes that part with its whole.
-const LASTING: Millis = 30_000;
+const LASTING: Duration = Duration::from_secs(30);
 
 /// Returns the resource with which `node` disappears, a helper's target or a part's parent, if the same stack records it. A
 /// nested stack could not wait for a resource of its parent.
@@ -84,7 +85,7 @@ pub(super) fn waits_from_the_start(graph: &Graph, links: &Links<'_>, node: usize
 
 /// Lets a helper wait for its target, if `result` says that its handler has failed or takes too long. Returns whether it does.
 pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResult) -> bool {
-    let is_late = state.row(helper).is_some_and(|row| state.record.at.saturating_sub(row.delete.started_at) >= PATIENCE);
+    let is_late = state.row(helper).is_some_and(|row| state.record.at - row.delete.started_at >= PATIENCE);
     // The tags of its target have stopped it. That stays, too, so a later run needs the handler.
     let is_stopped = matches!(result.reason.as_ref().and_then(Reason::code), Some(Code::Guarded | Code::NotChecked));
     let has_failed = match result.outcome {
@@ -115,12 +116,12 @@ fn is_conflict(remedy: Option<Remedy>) -> bool {
 }
 
 /// Returns the remedy of the error with which a delete has failed, or which it has retried for [`LASTING`].
-fn lasting_remedy(result: &TaskResult, now: Millis) -> Option<Remedy> {
+fn lasting_remedy(result: &TaskResult, now: Instant) -> Option<Remedy> {
     match result.outcome {
         TaskOutcome::Failed => result.remedy,
         TaskOutcome::InProgress => {
             let error = result.callback_context.as_ref()?.error.as_ref()?;
-            error.remedy.filter(|_| now.saturating_sub(error.since) >= LASTING)
+            error.remedy.filter(|_| now - error.since >= LASTING)
         }
         TaskOutcome::Deleted | TaskOutcome::Skipped | TaskOutcome::Checked(_) => None,
     }

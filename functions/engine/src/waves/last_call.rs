@@ -6,14 +6,14 @@
 //!
 //! A delete gets no last call if `resourceTimeout` has shortened its time.
 
-use ebb_model::{Millis, Remedy};
+use ebb_model::{Instant, Remedy};
 
 use super::plan_state::PlanState;
 use crate::stored::record::LastCall;
 use crate::{ResourceRecord, Status};
 
 /// Settles a delete whose row has its failure, or lets it wait for its last call. AWS refused it at `refused_at` or later.
-pub(super) fn fail(state: &mut PlanState<'_>, node: usize, refused_at: Millis) {
+pub(super) fn fail(state: &mut PlanState<'_>, node: usize, refused_at: Instant) {
     let Some(row) = state.row_mut(node) else { return };
     let context = &row.delete.callback_context;
     // Ebb does not switch a protection off twice, or start a cluster twice.
@@ -31,7 +31,7 @@ pub(super) fn fail(state: &mut PlanState<'_>, node: usize, refused_at: Millis) {
 /// Returns whether any was waiting.
 pub(super) fn decide(state: &mut PlanState<'_>) -> bool {
     let deleted = state.with_status(Status::Deleted).map(|(_, row)| row.delete.ended_at);
-    let (at, last_deleted_at) = (state.record.at, deleted.fold(state.last_deleted_at, Millis::max));
+    let (at, last_deleted_at) = (state.record.at, deleted.fold(state.last_deleted_at, Instant::max));
     let may_help =
         |(node, row): (usize, &ResourceRecord)| row.waits_since().filter(|since| *since < last_deleted_at).map(|_| node);
     let due: Vec<usize> = state.rows().filter_map(may_help).collect();
@@ -58,7 +58,7 @@ pub(super) fn give_up(state: &mut PlanState<'_>) -> bool {
 
 impl ResourceRecord {
     /// Returns since when the delete waits for its last call, or `None` if it does not wait.
-    fn waits_since(&self) -> Option<Millis> {
+    fn waits_since(&self) -> Option<Instant> {
         match self.delete.last_call {
             Some(LastCall::Waits { since }) if self.status == Status::InProgress => Some(since),
             _ => None,
@@ -71,7 +71,7 @@ impl ResourceRecord {
     }
 
     /// When its timeout has begun again: at its last call, unless AWS still says that it is in use.
-    pub(super) fn begun_again_at(&self) -> Option<Millis> {
+    pub(super) fn begun_again_at(&self) -> Option<Instant> {
         match self.delete.last_call {
             Some(LastCall::Made { at }) if self.delete.remedy != Some(Remedy::EndUse) => Some(at),
             _ => None,

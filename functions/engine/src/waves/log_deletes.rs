@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::ResourceId;
 use ebb_model::log_groups::LOG_GROUP;
+use ebb_model::{Instant, ResourceId};
 
 use super::{PlanContext, PlanState, blocked, bound, frontier, results, tasks};
 use crate::critical_path::CriticalPath;
@@ -79,7 +79,7 @@ pub(super) fn in_flight(record: &RunRecord) -> Vec<Task> {
     let Some(graph) = graph(record) else { return Vec::new() };
     let tasks = tasks::in_flight(record, &record.traces.log_deletes, &graph, &CriticalPath::from_graph(&graph));
     // AWS makes a group after the deployment, so its age does not show that it is another one.
-    tasks.into_iter().map(|task| Task { deployed_at: 0, ..task }).collect()
+    tasks.into_iter().map(|task| Task { deployed_at: Instant::EPOCH, ..task }).collect()
 }
 
 /// Whether the step `next` begins the delete of a group.

@@ -49,7 +49,7 @@ pub use adoption::{adopted_needs, with_all_survivors};
 pub use begin::begin;
 pub use cloudformation::note_added_resources;
 pub use contents::count_within;
-use ebb_model::Millis;
+use ebb_model::Instant;
 pub use frontier::MAX_TASKS;
 pub use leftover_fates::{LeftoverFate, LeftoverFates, leftover_fates};
 pub use log_deletes::begins_log_delete;
@@ -73,7 +73,7 @@ pub const EVENT_BUDGET: u64 = 15_000;
 
 #[derive(Clone, Copy, Debug)]
 pub struct PlanContext {
-    pub now: Millis,
+    pub now: Instant,
     pub segment: u32,
     /// Whether the installation is paused: the run starts nothing and waits, and its lock is still renewed.
     pub paused: bool,
@@ -89,7 +89,7 @@ pub fn advance(
 ) -> RunRecord {
     let asked = record.step;
     record.step += 1;
-    let stood_still = context.now.saturating_sub(record.at) > frontier::FRESH;
+    let stood_still = context.now - record.at > frontier::FRESH;
     record.at = context.now.max(record.at);
     if stood_still || (context.paused && !record.run.dry_run) {
         record.checks_from = record.at;

@@ -1,9 +1,10 @@
 //! Holds the data of a plan.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use derive_more::{Deref, DerefMut};
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::provider::blockers::LONGEST_WAIT;
 
 use crate::critical_path::CriticalPath;
@@ -19,8 +20,8 @@ pub(super) struct PlanState<'a> {
     /// Says whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not,
     /// either.
     pub(super) has_deleted: bool,
-    /// Says when the last deleted resource ended, or is 0 if there is none.
-    pub(super) last_deleted_at: Millis,
+    /// Says when the last deleted resource ended, or is `EPOCH` if there is none.
+    pub(super) last_deleted_at: Instant,
 }
 
 impl<'a> PlanState<'a> {
@@ -31,14 +32,14 @@ impl<'a> PlanState<'a> {
         graph: &'a Graph,
         critical_path: &'a CriticalPath,
     ) -> Self {
-        let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.delete.started_at > 0);
+        let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.delete.started_at.is_set());
         let deleted = resources.values().filter(|row| row.status == Status::Deleted);
-        let last_deleted_at = deleted.map(|row| row.delete.ended_at).max().unwrap_or(0);
+        let last_deleted_at = deleted.map(|row| row.delete.ended_at).max().unwrap_or(Instant::EPOCH);
         PlanState { indexed: IndexedRun::new(record, resources, graph), critical_path, has_deleted, last_deleted_at }
     }
 
     /// Returns how long the delete of `node` may take before it counts as failed.
-    pub(super) fn timeout(&self, node: usize) -> Millis {
+    pub(super) fn timeout(&self, node: usize) -> Duration {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
         let given = &self.record.run.options.resource_timeout;
         let is_in_use =
@@ -54,7 +55,7 @@ impl<'a> PlanState<'a> {
     /// Returns the last resource whose end the delete of `node` had to wait for.
     pub(super) fn last_before(&self, node: usize) -> Option<usize> {
         // A nested stack has no delete, but it waited for its resources.
-        let was_worked_on = |row: &ResourceRecord| row.delete.started_at > 0 || row.waited_for.is_some();
+        let was_worked_on = |row: &ResourceRecord| row.delete.started_at.is_set() || row.waited_for.is_some();
         let ended = |by: usize| Some((self.row(by).filter(|row| was_worked_on(row))?.delete.ended_at, by));
         self.graph.earlier(node).filter_map(ended).max().map(|(_, by)| by)
     }

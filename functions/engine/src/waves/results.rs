@@ -1,8 +1,9 @@
 //! Updates the record with the results of a wave.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
-use ebb_model::{Caution, Code, Millis, Preflight, Progress, Reason, text};
+use ebb_model::{Caution, Code, Instant, Preflight, Progress, Reason, text};
 
 use super::check_again::{self, CHECK_AGAIN};
 use super::plan_state::PlanState;
@@ -15,7 +16,7 @@ use crate::{RunRecord, Status, TaskOutcome, TaskResult};
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
 /// How long the run waits, with its lock, for Lambda to start the workers of its preflight checks.
-const NOT_STARTED: Millis = 60 * 60_000;
+const NOT_STARTED: Duration = Duration::from_hours(1);
 
 /// Applies each result once: it counts only for a resource that is in flight, and only in the step that it belongs to. Returns
 /// the deletes that are in progress.
@@ -43,9 +44,9 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 
 /// Sets the end of a settled resource to the worker's time, kept between its start and this plan.
 /// A wave can end long after one of its deletes. The end of a delete is when its worker saw it.
-fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
+fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Instant) {
     let at = state.record.at;
-    if let Some(row) = state.row_mut(node).filter(|row| row.status.is_settled() && ended_at > 0) {
+    if let Some(row) = state.row_mut(node).filter(|row| row.status.is_settled() && ended_at.is_set()) {
         row.delete.ended_at = ended_at.max(row.delete.started_at).min(at);
     }
 }
@@ -54,15 +55,15 @@ fn set_end(state: &mut PlanState<'_>, node: usize, ended_at: Millis) {
 fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Option<usize> {
     let crashed = result.reason.as_ref().is_some_and(|reason| *reason == Code::WorkerCrashed);
     let resource = state.row_mut(node)?;
-    resource.delete.ms += result.ms;
-    resource.delete.max_wait_ms = 0;
+    resource.delete.took += result.took;
+    resource.delete.max_wait = Duration::ZERO;
     if result.blockers.is_some() || matches!(result.outcome, TaskOutcome::Checked(_)) {
         resource.check.blockers = result.blockers.clone().unwrap_or_default();
     }
     let was_preflight = std::mem::take(&mut resource.check.is_in_flight);
     if was_preflight || matches!(result.outcome, TaskOutcome::Checked(_)) {
         // The delete has not begun: its time and its wave count from the first call.
-        (resource.delete.started_at, resource.delete.wave) = (0, 0);
+        (resource.delete.started_at, resource.delete.wave) = (Instant::EPOCH, 0);
     }
     resource.delete.crashes += u32::from(crashed);
     let is_last = crashed && resource.delete.crashes > MAX_CRASHES;
@@ -116,7 +117,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
             state.set(node, Status::Blocked);
         }
         TaskOutcome::Failed => {
-            let called_at = if result.ended_at > 0 { result.ended_at.saturating_sub(result.ms) } else { state.record.at };
+            let called_at = if result.ended_at.is_set() { result.ended_at - result.took } else { state.record.at };
             last_call::fail(state, node, called_at);
         }
         TaskOutcome::Checked(_) => {}
@@ -150,26 +151,26 @@ fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     let Some(resource) = state.row_mut(node) else { return };
     let is_unavailable = result.reason.as_ref().is_some_and(|reason| *reason == Code::Unavailable);
     resource.check.unknown_since = match resource.check.unknown_since {
-        0 if is_unavailable => at,
+        since if is_unavailable && !since.is_set() => at,
         since if is_unavailable => since,
-        _ => 0,
+        _ => Instant::EPOCH,
     };
     let has_begun = result.reason.as_ref().is_none_or(|reason| !is_throttled(reason));
-    if resource.delete.accepted_at == 0 && has_begun {
+    if !resource.delete.accepted_at.is_set() && has_begun {
         resource.delete.accepted_at = resource.delete.started_at.max(resource.delete.next_poll_at);
     }
-    let delay = poll_delay(at.saturating_sub(resource.delete.started_at));
-    let delay = match result.callback_delay_ms {
+    let delay = poll_delay(at - resource.delete.started_at);
+    let delay = match result.callback_delay {
         // There is more work at once, such as the next page of a bucket.
-        Some(0) => 0,
+        Some(Duration::ZERO) => Duration::ZERO,
         asked if !has_begun => spread(id, at, asked.unwrap_or_default().max(delay)),
-        Some(ms) if result.reason.is_some() => ms.max(delay),
+        Some(asked) if result.reason.is_some() => asked.max(delay),
         _ => delay,
     };
     let times_out = resource.delete.accepted_at + timeout;
     resource.delete.next_poll_at = at + delay;
     // The last poll comes at the timeout, not minutes later.
-    if resource.delete.accepted_at > 0 && at < times_out {
+    if resource.delete.accepted_at.is_set() && at < times_out {
         resource.delete.next_poll_at = resource.delete.next_poll_at.min(times_out);
     }
 }
@@ -185,7 +186,7 @@ pub(super) fn is_throttled(reason: &Reason) -> bool {
 /// Delays the end of the run until `DRAIN` after this plan.
 /// The run must not end while a call that crashed or was retried may still be running.
 fn drain(record: &mut RunRecord) {
-    record.drain_until = record.drain_until.max(record.at + DRAIN.as_millis() as u64);
+    record.drain_until = record.drain_until.max(record.at + DRAIN);
 }
 
 /// Records the result of a preflight check. A check without a result is repeated for a while, and then counts as a refusal.
@@ -207,14 +208,14 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
             resource.delete.waits_until = begun_at + NOT_STARTED;
             let reason = result.reason.clone().unwrap_or(Code::WorkerNotStarted.into());
             let message = result.message.as_deref().unwrap_or_default();
-            no_result(&reason, message, at.saturating_sub(begun_at) < NOT_STARTED)
+            no_result(&reason, message, at - begun_at < NOT_STARTED)
         }
         // It cannot be addressed, so there is no call that could be refused.
         _ => Preflight::Clear,
     };
     if !matches!(preflight, Preflight::Unknown { .. }) {
         // Errors of the delete have their own time limit.
-        (resource.check.unknown_since, resource.delete.waits_until) = (0, 0);
+        (resource.check.unknown_since, resource.delete.waits_until) = (Instant::EPOCH, Instant::EPOCH);
         // The delete reads a list from its beginning, not from the bookmark of the check.
         resource.delete.callback_context.provider = None;
     }

@@ -5,21 +5,23 @@
 //!
 //! A dry run asks again, too. With `skipGuarded`, the first answer counts.
 
-use ebb_model::{Code, Millis, Preflight};
+use std::time::Duration;
+
+use ebb_model::{Code, Instant, Preflight};
 
 use super::plan_state::PlanState;
 use crate::ResourceRecord;
 
 /// The time that AWS gets to catch up.
-const WAIT: Millis = 10_000;
+const WAIT: Duration = Duration::from_secs(10);
 
 /// Plans a second check if the first one finds a use, and clears the next poll for any other definite `result`. Call it while the
 /// row still has the result before.
-pub(super) fn note(row: &mut ResourceRecord, result: &Preflight, at: Millis) {
+pub(super) fn note(row: &mut ResourceRecord, result: &Preflight, at: Instant) {
     if !matches!(result, Preflight::Unknown { .. }) {
         // Every later check comes after a wait, also one that follows a throttle.
         let is_first = row.check.result.is_none();
-        row.delete.next_poll_at = if is_first && is_use(row, result) { at + WAIT } else { 0 };
+        row.delete.next_poll_at = if is_first && is_use(row, result) { at + WAIT } else { Instant::EPOCH };
     }
 }
 
@@ -33,7 +35,7 @@ pub(super) fn to_confirm(state: &PlanState<'_>) -> Vec<usize> {
         if !row.check.result.as_ref().is_some_and(|result| is_use(row, result)) {
             return Vec::new();
         }
-        if row.delete.next_poll_at > 0 {
+        if row.delete.next_poll_at.is_set() {
             nodes.push(node);
         }
     }

@@ -92,7 +92,7 @@ pub(super) fn in_flight(
             owner: cloudformation::question(record, graph, &links, &rows, n, stack_question.is_some()),
             stack_question,
             may_empty: cloudformation::may_empty(&record.run, graph, &links, |n| rows[n], n),
-            max_wait_ms: row.delete.max_wait_ms,
+            max_wait: row.delete.max_wait,
             ..task(record, &graph.nodes()[n].id, row)
         })
     });

@@ -1,5 +1,7 @@
 //! The events follow <https://docs.github.com/en/rest/using-the-rest-api/issue-event-types>.
 
+use std::time::Duration;
+
 use ebb_model::pull_request::Labelled;
 
 use super::*;
@@ -14,8 +16,10 @@ async fn the_times_come_in_order_from_all_pages_of_the_same_origin() {
     let first = json!([event("unlabeled", "keep-preview", 3), event("labeled", "Keep-Preview", 1), event("unlabeled", "bug", 2)]);
     let second = json!([{"event": "closed"}, event("labeled", "keep-preview", 5), event("labeled", "keep-preview", 6)]);
     let (github, server) = start([Answer::json(200, first).with_next_page(&other.url), Answer::json(200, second)]);
-    let times =
-        [Labelled { from: START + HOUR, until: Some(START + 3 * HOUR) }, Labelled { from: START + 5 * HOUR, until: None }];
+    let times = [
+        Labelled { from: START + Duration::from_hours(1), until: Some(START + Duration::from_hours(3)) },
+        Labelled { from: START + Duration::from_hours(5), until: None },
+    ];
     assert_eq!(github.times_with_label(42).await.unwrap(), times);
     assert_eq!(server.lines()[1], "GET /repos/acme/shop/issues/42/events?per_page=100&page=2");
     assert!(other.seen().is_empty());

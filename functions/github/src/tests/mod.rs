@@ -13,16 +13,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_model::{Clock, Millis};
+use ebb_model::time::millis;
+use ebb_model::{Clock, Instant};
 use serde_json::{Value, json};
+use server::{Answer, Server};
 
 use crate::{GitHub, Settings};
-use server::{Answer, Server};
 
 const TOKEN: &str = "ghs_secret";
 /// 2026-01-01T00:00:00Z
-const START: Millis = 1_767_225_600_000;
-const HOUR: Millis = 3_600_000;
+const START: Instant = Instant::from_millis(1_767_225_600_000);
 
 #[derive(Default)]
 struct FakeClock {
@@ -30,23 +30,23 @@ struct FakeClock {
 }
 
 impl FakeClock {
-    fn elapsed(&self) -> Millis {
-        self.elapsed.load(Ordering::SeqCst)
+    fn elapsed(&self) -> Duration {
+        Duration::from_millis(self.elapsed.load(Ordering::SeqCst))
     }
 
-    fn advance(&self, millis: Millis) {
-        self.elapsed.fetch_add(millis, Ordering::SeqCst);
+    fn advance(&self, time: Duration) {
+        self.elapsed.fetch_add(millis(time), Ordering::SeqCst);
     }
 }
 
 #[async_trait]
 impl Clock for FakeClock {
-    fn now(&self) -> Millis {
+    fn now(&self) -> Instant {
         START + self.elapsed()
     }
 
     async fn sleep(&self, duration: Duration) {
-        self.advance(duration.as_millis().try_into().unwrap());
+        self.advance(duration);
     }
 }
 

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::pull_request::{PullRequest, PullState, Repository};
 
 use super::*;
@@ -8,7 +10,11 @@ const ONE: &str = "2026-01-01T01:00:00Z";
 async fn a_pull_request_is_open_closed_or_merged() {
     let closed = pull(json!({"state": "closed", "closed_at": ONE}));
     let (github, server) = start([open(), closed, pull(json!({"state": "closed", "closed_at": ONE, "merged_at": ONE}))]);
-    for state in [PullState::Open, PullState::Closed { at: START + HOUR }, PullState::Merged { at: START + HOUR }] {
+    for state in [
+        PullState::Open,
+        PullState::Closed { at: START + Duration::from_hours(1) },
+        PullState::Merged { at: START + Duration::from_hours(1) },
+    ] {
         let repository = Repository { id: 7, name: "acme/shop".to_owned() };
         let expected = PullRequest { number: 42, repository, opened_at: START, state, is_labelled: false };
         assert_eq!(github.pull_request(42).await, Ok(expected));
@@ -72,7 +78,7 @@ async fn not_modified_repeats_the_last_answer_for_that_number_only() {
     let closed = pull(json!({"state": "closed", "closed_at": ONE})).with("etag", "W/\"a\"");
     let unchanged = Answer::text(304, "");
     let (github, server) = start([closed, unchanged.clone(), open().with("etag", "W/\"b\""), unchanged.clone(), unchanged]);
-    for closed_at in [Some(START + HOUR), Some(START + HOUR), None, None] {
+    for closed_at in [Some(START + Duration::from_hours(1)), Some(START + Duration::from_hours(1)), None, None] {
         assert_eq!(github.pull_request(42).await.unwrap().state.closed_at(), closed_at);
     }
     assert!(github.pull_request(43).await.is_err());

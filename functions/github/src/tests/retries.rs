@@ -1,13 +1,16 @@
 //! The headers follow <https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api>.
 
+use std::time::Duration;
+
+use ebb_model::Instant;
 use futures::future::join_all;
 
 use super::*;
 
-fn used_up(reset: Millis) -> Answer {
+fn used_up(reset: Instant) -> Answer {
     error(403, "API rate limit exceeded")
         .with("x-ratelimit-remaining", "0")
-        .with("x-ratelimit-reset", &(reset / 1000).to_string())
+        .with("x-ratelimit-reset", &reset.as_secs().to_string())
 }
 
 #[tokio::test]
@@ -27,9 +30,12 @@ async fn a_retry_waits_as_long_as_github_asks() {
         (secondary_limit(), 60_000),
         (secondary_limit().with("x-ratelimit-remaining", "45").with("x-ratelimit-reset", "1767229200"), 60_000),
         (Answer::text(429, ""), 60_000),
-        (used_up(START + 90_000), 90_000),
-        (used_up(START + 90_000).with("retry-after", "5"), 90_000),
-        (used_up(START + HOUR + 30_000).with("date", "Thu, 01 Jan 2026 01:00:00 GMT"), 30_000),
+        (used_up(START + Duration::from_secs(90)), 90_000),
+        (used_up(START + Duration::from_secs(90)).with("retry-after", "5"), 90_000),
+        (
+            used_up(START + Duration::from_hours(1) + Duration::from_secs(30)).with("date", "Thu, 01 Jan 2026 01:00:00 GMT"),
+            30_000,
+        ),
     ] {
         let (github, server) = start([answer, open()]);
         assert!(github.pull_request(42).await.is_ok());
@@ -39,16 +45,16 @@ async fn a_retry_waits_as_long_as_github_asks() {
 
 #[tokio::test]
 async fn a_long_wait_fails_with_its_end_and_nothing_is_sent_before_it() {
-    for answer in [used_up(START + HOUR), unavailable().with("retry-after", "3600")] {
+    for answer in [used_up(START + Duration::from_hours(1)), unavailable().with("retry-after", "3600")] {
         let (github, server) = start([answer, open()]);
         let error = github.pull_request(42).await.unwrap_err();
         assert!(error.is_general() && error.to_string().contains("2026-01-01T01:00:00Z"), "{error}");
-        assert_eq!(server.clock.elapsed(), 0);
-        server.clock.advance(HOUR / 2);
+        assert_eq!(server.clock.elapsed(), Duration::ZERO);
+        server.clock.advance(Duration::from_hours(1) / 2);
         assert_eq!(github.pull_request(43).await, Err(error));
-        server.clock.advance(HOUR / 2 - 1000);
+        server.clock.advance(Duration::from_hours(1) / 2 - Duration::from_secs(1));
         assert!(github.pull_request(42).await.is_ok());
-        assert_eq!(server.times(), [0, HOUR]);
+        assert_eq!(server.times(), [0, 3_600_000]);
     }
 }
 
@@ -64,14 +70,14 @@ async fn an_outage_costs_three_requests_and_then_one_trial_at_a_time() {
     for number in 1..=500 {
         assert_eq!(github.pull_request(number).await, Err(crate::NoAnswer::Outage { status: 503 }));
     }
-    assert_eq!((server.seen().len(), server.clock.elapsed()), (12, 10_500));
+    assert_eq!((server.seen().len(), server.clock.elapsed()), (12, Duration::from_millis(10_500)));
 
-    server.clock.advance(25_000);
+    server.clock.advance(Duration::from_secs(25));
     assert!(join_all((0..10).map(|_| github.pull_request(42))).await.iter().all(Result::is_err));
     assert_eq!(server.seen().len(), 13);
 
     server.add(vec![open(); 10]);
-    server.clock.advance(25_000);
+    server.clock.advance(Duration::from_secs(25));
     assert!(join_all((0..10).map(|_| github.pull_request(42))).await.iter().all(Result::is_ok));
 }
 

@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-use ebb_model::Millis;
+use ebb_model::time::millis;
 use serde_json::Value;
 
 use super::FakeClock;
@@ -49,7 +49,7 @@ pub(super) struct Seen {
     pub(super) headers: HashMap<String, String>,
     pub(super) body: String,
     /// Since the start of the clock.
-    pub(super) at: Millis,
+    pub(super) at: u64,
 }
 
 #[derive(Clone)]
@@ -87,7 +87,7 @@ impl Server {
         self.seen().into_iter().map(|seen| seen.line).collect()
     }
 
-    pub(super) fn times(&self) -> Vec<Millis> {
+    pub(super) fn times(&self) -> Vec<u64> {
         self.seen().into_iter().map(|seen| seen.at).collect()
     }
 
@@ -113,6 +113,6 @@ impl Server {
         }
         let mut body = vec![0; headers.get("content-length").map_or(0, |length| length.parse().unwrap())];
         reader.read_exact(&mut body).unwrap();
-        Seen { line, headers, body: String::from_utf8(body).unwrap(), at: self.clock.elapsed() }
+        Seen { line, headers, body: String::from_utf8(body).unwrap(), at: millis(self.clock.elapsed()) }
     }
 }

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::{Millis, RunError, RunResult};
+use crate::{Instant, RunError, RunResult};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum When {
@@ -26,10 +26,10 @@ pub struct Object {
     /// The ETag, quotes included. An answer without one is an error.
     pub etag: String,
     /// The answer's `Date`: the time by the clock of S3.
-    pub date: Option<Millis>,
+    pub date: Option<Instant>,
     /// User metadata (`x-amz-meta-…`, lower case, without the prefix).
     pub metadata: BTreeMap<String, String>,
-    pub last_modified: Option<Millis>,
+    pub last_modified: Option<Instant>,
     /// ARN of the KMS key that encrypts the object, if a customer's key does.
     pub kms_key: Option<String>,
 }
@@ -54,7 +54,7 @@ pub struct Listing {
     /// The ETag of each key. Empty when the store does not return it.
     pub etags: Vec<String>,
     /// When each key was written. Empty when the store does not return it.
-    pub written_at: Vec<Millis>,
+    pub written_at: Vec<Instant>,
     /// Pass it back for the next page.
     pub next: Option<String>,
 }
@@ -63,7 +63,7 @@ impl Listing {
     /// Returns each key with its ETag and the time when it was written, which is 0 if that is unknown.
     /// Without ETags, it returns none.
     pub fn into_objects(self) -> impl Iterator<Item = ListedObject> {
-        let times = self.written_at.into_iter().chain(std::iter::repeat(0));
+        let times = self.written_at.into_iter().chain(std::iter::repeat(Instant::EPOCH));
         self.keys.into_iter().zip(self.etags).zip(times).map(|((key, etag), written_at)| ListedObject { key, etag, written_at })
     }
 
@@ -82,7 +82,7 @@ impl Listing {
 pub struct ListedObject {
     pub key: String,
     pub etag: String,
-    pub written_at: Millis,
+    pub written_at: Instant,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -91,9 +91,9 @@ pub struct Version {
     pub id: String,
     pub latest: bool,
     /// For a delete marker: when the object was deleted.
-    pub deleted_at: Option<Millis>,
+    pub deleted_at: Option<Instant>,
     /// When the version or the delete marker was written. 0 if that is unknown.
-    pub written_at: Millis,
+    pub written_at: Instant,
     /// In bytes.
     pub size: u64,
 }
@@ -109,8 +109,8 @@ pub struct ExpiryRule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expiry {
     /// When an object is so old.
-    After(Millis),
-    At(Millis),
+    After(Duration),
+    At(Instant),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -3,14 +3,14 @@
 use async_trait::async_trait;
 use serde_json::Value;
 
-use crate::{Millis, RunError, RunResult};
+use crate::{Instant, RunError, RunResult};
 
 #[derive(Clone, PartialEq, Eq)]
 pub struct Execution {
     /// The input, JSON text: the request.
     pub input: String,
     /// `startDate` in milliseconds: the `timestamp` of the run's locks.
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// Whether it is running. `PENDING_REDRIVE` does not count.
     pub running: bool,
     /// Whether it was redriven. It would continue in the middle, without its lock.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::Millis;
+use crate::Instant;
 use crate::json::is_default;
 use crate::time::age::NoDuration;
 use crate::time::date::NoDate;
@@ -22,7 +22,7 @@ pub const NO_SINGLE_VALUE: ValueHash = 0;
 #[serde(rename_all = "camelCase", default)]
 pub struct TagValues {
     /// The latest of the dates.
-    pub date: Option<Millis>,
+    pub date: Option<Instant>,
     /// Why one of the values is no date.
     pub no_date: Option<NoDate>,
     /// The longest of the lifetimes, in seconds.

@@ -3,12 +3,14 @@
 //! Many of them are times of creation. Cloud Control and cdkd's own providers write one time with different fractions and
 //! offsets, or as a number, and a record can move from one of them to the other. So Ebb compares times as instants.
 
+use std::time::Duration;
+
 use serde_json::Value;
 
-use crate::{Millis, is_masked};
+use crate::{Instant, is_masked};
 
 /// Two times that are closer than this count as one, because cdkd or AWS may have rounded to whole seconds.
-const SAME_INSTANT: Millis = 1000;
+const SAME_INSTANT: Duration = Duration::from_secs(1);
 /// In seconds, the year 2001. A smaller number is no time of creation.
 const EARLIEST_SECONDS: f64 = 1e9;
 /// In seconds, the year 5138. A larger number counts milliseconds.
@@ -44,9 +46,9 @@ pub fn differ(one: &str, other: &str) -> bool {
 }
 
 /// Reads a time with an offset, or a number of seconds or milliseconds. Returns `None` for other forms.
-pub fn instant(text: &str) -> Option<Millis> {
+pub fn instant(text: &str) -> Option<Instant> {
     let Ok(number) = text.parse::<f64>() else {
-        return text.parse::<jiff::Timestamp>().ok()?.as_millisecond().try_into().ok();
+        return Instant::from_timestamp(text.parse().ok()?);
     };
     let seconds = if number < LATEST_SECONDS { number } else { number / 1000.0 };
     if !(EARLIEST_SECONDS..LATEST_SECONDS).contains(&seconds) {
@@ -54,7 +56,7 @@ pub fn instant(text: &str) -> Option<Millis> {
     }
     // A float lies slightly below some fractions, so this rounds to the nearest millisecond.
     let micros = std::time::Duration::from_secs_f64(seconds).as_micros();
-    ((micros + 500) / 1000).try_into().ok()
+    ((micros + 500) / 1000).try_into().ok().map(Instant::from_millis)
 }
 
 #[cfg(test)]
@@ -73,7 +75,7 @@ mod tests {
             "1.797612000123E9",
             "1797612000123",
         ] {
-            assert_eq!(instant(form), Some(1_797_612_000_123), "{form}");
+            assert_eq!(instant(form), Some(Instant::from_millis(1_797_612_000_123)), "{form}");
         }
         for odd in ["last Friday", "2026-12-18T16:40:00", "", "42", "-1797612000", "NaN", "inf", "1e300"] {
             assert_eq!(instant(odd), None, "{odd}");

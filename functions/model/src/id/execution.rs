@@ -3,7 +3,7 @@
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
 
-use crate::{Arn, Millis, text};
+use crate::{Arn, Instant, text};
 
 /// The parts of an execution's ARN: `arn:{partition}:states:{region}:{account}:execution:{machine}:{name}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,16 +38,16 @@ impl<'a> ExecutionArn<'a> {
 }
 
 /// Makes the ID of a run from its start and a hash of its execution's ARN. IDs sort by time, and two executions never share one.
-pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
+pub fn run_id(execution_arn: &str, started_at: Instant) -> String {
     let hex = &text::digest(execution_arn.as_bytes())[..8];
     let instant: String = text::iso(started_at).chars().filter(|c| !"-:.".contains(*c)).collect();
     format!("{instant}-{hex}")
 }
 
 /// When the run with this ID started.
-pub fn start_of_run(id: &str) -> Option<Millis> {
+pub fn start_of_run(id: &str) -> Option<Instant> {
     let start = DateTime::strptime("%Y%m%dT%H%M%S%3fZ", id.split_once('-')?.0).ok()?;
-    text::millis(Offset::UTC.to_timestamp(start).ok()?)
+    Instant::from_timestamp(Offset::UTC.to_timestamp(start).ok()?)
 }
 
 /// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn the_id_of_a_run_tells_its_start() {
-        assert_eq!(start_of_run("20261130T180000013Z-0a1b2c3d"), Some(1_796_061_600_013));
+        assert_eq!(start_of_run("20261130T180000013Z-0a1b2c3d"), Some(Instant::from_millis(1_796_061_600_013)));
         assert_eq!(start_of_run("Preview-1"), None);
     }
 }

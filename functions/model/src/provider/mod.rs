@@ -15,7 +15,7 @@ use blockers::{Checked, Inventory};
 use encrypted::EncryptedData;
 use standing::{Standing, Tags};
 
-use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Resource, Run, text};
+use crate::{CallbackContext, Clock, Current, DeleteError, Instant, Preflight, Progress, Resource, Run, text};
 
 /// The check before every mutating call that the lock is ours and open.
 #[async_trait]
@@ -31,9 +31,9 @@ pub trait Fence: Send + Sync {
 pub struct Context<'a> {
     pub run: &'a Run,
     /// When the first call of the delete was planned.
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// When cdkd wrote the state that the run found. 0 if that is unknown.
-    pub deployed_at: Millis,
+    pub deployed_at: Instant,
     /// The resource is a setting of something that this run does not delete. It is removed only while it has the recorded value.
     pub parent_stays: bool,
     /// For a container: how many of the things in it can be the run's own. `None` if that is unknown.
@@ -55,13 +55,13 @@ pub struct Context<'a> {
     pub fence: &'a dyn Fence,
     pub clock: &'a dyn Clock,
     /// When the call should stop and return `InProgress`.
-    pub soft_deadline: Millis,
+    pub soft_deadline: Instant,
 }
 
 impl Context<'_> {
     /// Returns how much time has passed since `at`.
-    pub fn since(&self, at: Millis) -> Duration {
-        Duration::from_millis(self.clock.now().saturating_sub(at))
+    pub fn since(&self, at: Instant) -> Duration {
+        self.clock.now() - at
     }
 
     /// Says whether the call may go on, because its soft deadline has not come yet.
@@ -92,7 +92,7 @@ pub const DELIVERIES: u32 = 3;
 /// the same id, and the finalizer finds the response objects by it. It has cdkd's form, so that the bucket's lifecycle rule and
 /// `cdkd gc` remove an answer that comes after the run.
 pub fn request_id(run: &Run, stack: &str, logical_id: &str, delivery: u32) -> String {
-    format!("cdkd-{}-{}", run.timestamp, token(run, stack, logical_id, &format!("custom resource {delivery}")))
+    format!("cdkd-{}-{}", run.timestamp.as_millis(), token(run, stack, logical_id, &format!("custom resource {delivery}")))
 }
 
 /// The keys of all response objects that the handler of a custom resource may have written, in the order of the requests.
@@ -153,7 +153,7 @@ pub trait Provider: Send + Sync {
     }
 
     /// Reads whether a bucket has an object that was written before `time`. A provider without objects finds none.
-    async fn has_object_before(&self, _bucket: &Resource, _ctx: &Context<'_>, _time: Millis) -> Result<bool, DeleteError> {
+    async fn has_object_before(&self, _bucket: &Resource, _ctx: &Context<'_>, _time: Instant) -> Result<bool, DeleteError> {
         Ok(false)
     }
 

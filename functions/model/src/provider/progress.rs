@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::provider::blockers::Cleared;
-use crate::{Code, Millis, Reason, Remedy, text};
+use crate::{Code, Instant, Reason, Remedy, text};
 
 /// The progress of a delete after a call, like CloudFormation's `ProgressEvent`.
 #[derive(Clone, Debug, PartialEq)]
@@ -70,7 +70,7 @@ impl Progress {
 
     /// The same progress with an error that occurred at `now`. The next call waits for at least `callback_delay`.
     #[must_use]
-    pub fn after_error(mut self, reason: impl Into<Reason>, now: Millis) -> Progress {
+    pub fn after_error(mut self, reason: impl Into<Reason>, now: Instant) -> Progress {
         if let Progress::InProgress { context, .. } = &mut self {
             context.error = Some(PassingError { reason: reason.into(), since: now, in_use: false, remedy: None, until: None });
         }
@@ -79,7 +79,7 @@ impl Progress {
 
     /// The same progress after an error, with the time at which the provider stops waiting for the end of that error.
     #[must_use]
-    pub fn at_most_until(mut self, until: Option<Millis>) -> Progress {
+    pub fn at_most_until(mut self, until: Option<Instant>) -> Progress {
         if let Progress::InProgress { context: CallbackContext { error: Some(error), .. }, .. } = &mut self {
             error.until = until;
         }
@@ -138,7 +138,7 @@ impl FinalSnapshot {
 #[serde(rename_all = "camelCase", default)]
 pub struct CallbackContext {
     /// When AWS accepted the delete.
-    pub requested_at: Option<Millis>,
+    pub requested_at: Option<Instant>,
     pub protection: Option<Protection>,
     pub started_cluster: Option<StartedCluster>,
     pub final_snapshot: Option<String>,
@@ -215,7 +215,7 @@ impl From<Value> for CallbackContext {
 #[serde(rename_all = "camelCase")]
 pub enum Protection {
     /// It is off, or will be in a moment.
-    Removed { at: Millis, was: String },
+    Removed { at: Instant, was: String },
     /// It is on again, because the delete failed.
     Restored,
 }
@@ -243,7 +243,7 @@ impl StartedCluster {
 #[serde(rename_all = "camelCase")]
 pub struct PassingError {
     pub reason: Reason,
-    pub since: Millis,
+    pub since: Instant,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub in_use: bool,
     /// What helps if the error lasts until the delete times out.
@@ -251,7 +251,7 @@ pub struct PassingError {
     pub remedy: Option<Remedy>,
     /// When Ebb stops retrying it, if the error has a time limit of its own. This only tells people, and decides nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -337,21 +337,27 @@ mod tests {
     fn the_next_context_keeps_all_old_values_except_an_old_error() {
         let before = CallbackContext {
             begins_again: false,
-            requested_at: Some(1),
-            protection: Some(Protection::Removed { at: 2, was: "on".into() }),
+            requested_at: Some(Instant::from_millis(1)),
+            protection: Some(Protection::Removed { at: Instant::from_millis(2), was: "on".into() }),
             started_cluster: Some(StartedCluster { name: "orders".into(), stopped_again: false }),
             final_snapshot: Some("orders-final".into()),
-            error: Some(PassingError { reason: Reason::aws("Busy"), since: 3, in_use: true, remedy: None, until: None }),
+            error: Some(PassingError {
+                reason: Reason::aws("Busy"),
+                since: Instant::from_millis(3),
+                in_use: true,
+                remedy: None,
+                until: None,
+            }),
             failure: Some(DeleteError::fatal(Code::ResourceTimeout, "too late")),
             blockers: Some(Cleared { removed: None, waited: true }),
             provider: Some(json!({"token": "t"})),
         };
         assert_eq!(before.updated(CallbackContext::default()), CallbackContext { error: None, ..before.clone() });
-        let new = CallbackContext { requested_at: Some(9), ..json!("other").into() };
+        let new = CallbackContext { requested_at: Some(Instant::from_millis(9)), ..json!("other").into() };
         let next = before.updated(new);
         assert_eq!(
             (next.requested_at, next.provider, next.protection),
-            (Some(9), Some(json!("other")), before.protection.clone())
+            (Some(Instant::from_millis(9)), Some(json!("other")), before.protection.clone())
         );
         let written = serde_json::to_value(&before).unwrap();
         assert_eq!(serde_json::from_value::<CallbackContext>(written).unwrap(), before);

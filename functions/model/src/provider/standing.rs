@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::Instant;
+
 /// Values by key.
 pub type Tags = BTreeMap<String, String>;
 
@@ -14,7 +16,7 @@ pub struct Standing {
     /// Whether a stack is creating, importing or deleting this very resource, or has failed at that.
     pub is_changing: bool,
     /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
-    pub let_go_at: Option<crate::Millis>,
+    pub let_go_at: Option<Instant>,
     /// The [fingerprints](crate::cdkd::cloudformation_id::fingerprint) of what that stack owns.
     #[debug(skip)]
     pub stack_fingerprints: Vec<String>,

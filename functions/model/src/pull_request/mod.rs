@@ -5,7 +5,7 @@ mod patterns;
 pub use patterns::Patterns;
 use serde::{Deserialize, Serialize};
 
-use crate::Millis;
+use crate::Instant;
 
 /// The label that keeps a preview until someone removes it.
 pub const KEEP_LABEL: &str = "keep-preview";
@@ -26,15 +26,15 @@ pub enum PullState {
     Open,
     /// It is closed without a merge, so it can be reopened.
     Closed {
-        at: Millis,
+        at: Instant,
     },
     Merged {
-        at: Millis,
+        at: Instant,
     },
 }
 
 impl PullState {
-    pub fn closed_at(self) -> Option<Millis> {
+    pub fn closed_at(self) -> Option<Instant> {
         match self {
             Self::Open => None,
             Self::Closed { at } | Self::Merged { at } => Some(at),
@@ -47,7 +47,7 @@ pub struct PullRequest {
     pub number: u64,
     /// The repository that it asks to change, which is never the fork.
     pub repository: Repository,
-    pub opened_at: Millis,
+    pub opened_at: Instant,
     pub state: PullState,
     /// Whether it has [`KEEP_LABEL`].
     pub is_labelled: bool,
@@ -56,7 +56,7 @@ pub struct PullRequest {
 /// A time in which a pull request had [`KEEP_LABEL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Labelled {
-    pub from: Millis,
+    pub from: Instant,
     /// `None` while it still has the label.
-    pub until: Option<Millis>,
+    pub until: Option<Instant>,
 }

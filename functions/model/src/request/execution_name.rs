@@ -3,7 +3,7 @@
 use super::PLAN_PREFIX;
 use crate::id::execution::{is_run_id, start_of_run};
 use crate::id::nesting;
-use crate::{ExecutionArn, Result, Run, RunResult};
+use crate::{ExecutionArn, Instant, Result, Run, RunResult};
 
 /// Begins the names of the dry runs that the dry run of a sweep starts. Unlike a plan with [`PLAN_PREFIX`], each sends its event.
 pub const SWEEP_DRY_RUN_PREFIX: &str = "dry-run-";
@@ -84,7 +84,7 @@ impl<'a> NameInSweep<'a> {
 }
 
 /// For the execution of a teardown: when the sweep started that has chosen its stack.
-pub fn start_of_sweep(execution: &str) -> Option<crate::Millis> {
+pub fn start_of_sweep(execution: &str) -> Option<Instant> {
     start_of_run(NameInSweep::parse(ExecutionArn::parse(execution)?.name)?.sweep_id)
 }
 
@@ -107,7 +107,7 @@ impl Run {
     }
 
     /// Whether it belongs to a sweep that started at this time. A sweep's ID begins with that time.
-    pub fn is_in_sweep_started_at(&self, time: crate::Millis) -> bool {
+    pub fn is_in_sweep_started_at(&self, time: Instant) -> bool {
         let id = crate::run_id("", time);
         self.sweep_id().is_some_and(|sweep_id| sweep_id.split('-').next() == id.split('-').next())
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Millis;
+use crate::Instant;
 
 /// The dates at which a deployment fits a pull request. A run for leftovers that has them deletes only what Ebb can show that a
 /// deployment of its stack has made within them, and needs no confirmation for such an orphan.
@@ -10,16 +10,16 @@ use crate::Millis;
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub struct MadeWithin {
     /// When the pull request was opened.
-    pub from: Millis,
+    pub from: Instant,
     /// The latest date at which a deployment fits the pull request.
-    pub until: Millis,
+    pub until: Instant,
 }
 
 impl MadeWithin {
     /// The option's name in the JSON of a request. It has no flag, and the manual does not show it.
     pub const FIELD: &str = "madeWithin";
 
-    pub fn contains(self, at: Millis) -> bool {
+    pub fn contains(self, at: Instant) -> bool {
         (self.from..=self.until).contains(&at)
     }
 }

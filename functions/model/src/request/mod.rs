@@ -39,11 +39,11 @@ use serde::Deserialize;
 
 use crate::cause::refusal::Choice;
 use crate::id::execution::is_run_id;
-use crate::{Millis, RequestOption, Result, StackRef, Target, is_account};
+use crate::{Instant, RequestOption, Result, StackRef, Target, is_account};
 
 pub(crate) const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
-pub(crate) const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
+pub(crate) const MAX_LAST_MODIFIED: u64 = (1 << 53) - 1;
 
 /// The names of the dry runs that a person asks for begin like this. No mail is sent about their end.
 pub const PLAN_PREFIX: &str = "console-plan-";
@@ -100,7 +100,8 @@ pub struct Request {
     /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
     /// state that you saw, in milliseconds since 1970. With both `plan` and `goesWith`, only a deployment refuses the stack.
     #[cfg_attr(feature = "testing", schemars(range(max = MAX_LAST_MODIFIED)))]
-    pub expected_last_modified: Option<Millis>,
+    #[serde(default, deserialize_with = "last_modified", skip_serializing_if = "Option::is_none")]
+    pub expected_last_modified: Option<Instant>,
     /// The `plan.id` of a dry run of this stack. The teardown then deletes no more than that dry run has shown, or refuses before its
     /// first delete.
     pub plan: Option<String>,
@@ -214,8 +215,6 @@ impl Request {
         resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
         resource_ids::check_goes_with(&request)?;
         after_plans::check(&request)?;
-        let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
-        require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
         let form = "must be the `plan.id` in the output of a dry run, such as 20260815T093012123Z-1a2b3c4d";
         require(request.plan.as_deref().is_none_or(is_run_id), "plan", form)?;
         let is_of_state = request.expected_last_modified.is_some() || !request.goes_with.is_empty();
@@ -248,6 +247,14 @@ pub fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, noun: &st
 
 /// The name that `infra/target-role.yaml` gives the role.
 pub const DEFAULT_ROLE: &str = "ebb-target";
+
+/// Reads `expectedLastModified`. The limit applies to the number as written, because an [`Instant`] has a lower one.
+fn last_modified<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Instant>, D::Error> {
+    match Option::<u64>::deserialize(deserializer)? {
+        Some(millis) if millis > MAX_LAST_MODIFIED => Err(serde::de::Error::custom("must be milliseconds since 1970")),
+        millis => Ok(millis.map(Instant::from_millis)),
+    }
+}
 
 #[cfg(test)]
 mod tests;

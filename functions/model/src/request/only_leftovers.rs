@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use crate::time::date;
-use crate::{Millis, text};
+use crate::{Instant, text};
 
 const RULE: &str = "must be true, or a time with its zone such as 2026-11-30T18:00:00Z";
 
@@ -14,12 +14,12 @@ const RULE: &str = "must be true, or a time with its zone such as 2026-11-30T18:
 pub enum OnlyLeftovers {
     All,
     /// Those that were left before this time.
-    Before(Millis),
+    Before(Instant),
 }
 
 impl OnlyLeftovers {
     /// Says whether the teardown takes a leftover that was left at this time.
-    pub fn takes(self, left_at: Millis) -> bool {
+    pub fn takes(self, left_at: Instant) -> bool {
         match self {
             OnlyLeftovers::All => true,
             OnlyLeftovers::Before(time) => left_at < time,

@@ -3,23 +3,23 @@
 use std::fmt;
 use std::time::Duration;
 
-use ebb_catalog::{MINUTE, is_custom_resource, registry};
+use ebb_catalog::{is_custom_resource, registry};
 use serde::de::value::SeqAccessDeserializer;
 use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::request::input::{invalid, require};
 use crate::text::nearest::nearest;
-use crate::time::duration;
 use crate::time::duration::Reading;
-use crate::{Millis, RequestOption, Result, text};
+use crate::time::{days, duration};
+use crate::{RequestOption, Result, text};
 
 const MAX_VALUES: usize = 20;
 const MAX_VALUE_BYTES: usize = 120;
 /// Half of the time that a teardown may take.
-const LONGEST: Millis = 24 * 3_600_000;
+const LONGEST: Duration = days(1);
 /// The timeout of a type that has none of its own.
-const USUAL: Millis = 30 * MINUTE as Millis * 1000;
+const USUAL: Duration = Duration::from_mins(30);
 /// A value for this type is for every custom resource.
 const CUSTOM_RESOURCE: &str = "AWS::CloudFormation::CustomResource";
 
@@ -31,7 +31,7 @@ pub struct ResourceTimeout(pub Vec<String>);
 struct TimeoutSetting<'a> {
     /// `None` for all types.
     resource_type: Option<&'a str>,
-    timeout: Millis,
+    timeout: Duration,
 }
 
 impl ResourceTimeout {
@@ -41,19 +41,19 @@ impl ResourceTimeout {
 
     /// Returns the timeout for the delete of a resource of this type, which is `own` if the option has no value for it.
     /// A value for all types does not shorten that of a slow type.
-    pub fn for_type(&self, resource_type: &str, own: Millis) -> Millis {
+    pub fn for_type(&self, resource_type: &str, own: Duration) -> Duration {
         self.chosen(resource_type, own, is_slow(resource_type, own))
     }
 
     /// Returns the timeout while AWS says that the resource is in use, when any type with a long `own` timeout counts as slow.
     /// Only that shows that a function has replicas of Lambda@Edge.
-    pub fn while_in_use(&self, resource_type: &str, own: Millis) -> Millis {
+    pub fn while_in_use(&self, resource_type: &str, own: Duration) -> Duration {
         self.chosen(resource_type, own, is_slow(resource_type, own) || own > USUAL)
     }
 
     /// Returns the last value for this type, or else for custom resources, or else for all types, or else `own`.
     /// With `is_slow`, a value for all types gives at least `own`.
-    fn chosen(&self, resource_type: &str, own: Millis, is_slow: bool) -> Millis {
+    fn chosen(&self, resource_type: &str, own: Duration, is_slow: bool) -> Duration {
         let given = |wanted: Option<&str>| {
             let mut last_first = self.0.iter().rev().filter_map(|value| TimeoutSetting::parse(value).ok());
             last_first.find(|setting| setting.resource_type == wanted).map(|setting| setting.timeout)
@@ -66,7 +66,7 @@ impl ResourceTimeout {
     /// How long a delete waits for one thing, such as the end of a use, a snapshot or a handler. That is `own` without this
     /// option, and never less: the timeout of the whole delete ends a wait, too.
     pub fn wait(&self, resource_type: &str, own: Duration) -> Duration {
-        own.max(Duration::from_millis(self.for_type(resource_type, 0)))
+        own.max(self.for_type(resource_type, Duration::ZERO))
     }
 
     /// A warning for each value whose type is none of the stack's `types`.
@@ -100,7 +100,7 @@ impl ResourceTimeout {
 }
 
 /// Whether only a value for its type can shorten the timeout.
-fn is_slow(resource_type: &str, own: Millis) -> bool {
+fn is_slow(resource_type: &str, own: Duration) -> bool {
     match resource_type {
         // Their long timeout is only for the replicas of Lambda@Edge.
         "AWS::Lambda::Function" | "AWS::Lambda::Version" => false,
@@ -123,8 +123,10 @@ impl<'a> TimeoutSetting<'a> {
         if !resource_type.is_none_or(is_type) {
             return Err(r#"must have a resource type before the `=`, as in "AWS::RDS::DBCluster=2h""#);
         }
-        match duration::millis(time, Reading::SHORT).ok() {
-            Some(timeout @ 1000..=LONGEST) => Ok(TimeoutSetting { resource_type, timeout }),
+        match duration::read(time, Reading::SHORT).ok() {
+            Some(timeout) if (Duration::from_secs(1)..=LONGEST).contains(&timeout) => {
+                Ok(TimeoutSetting { resource_type, timeout })
+            }
             Some(_) => Err("must be at least 1s and at most 24h"),
             None => Err(r#"must be a number with s, m or h, such as "45m", "1.5h" or "AWS::RDS::DBCluster=2h""#),
         }
@@ -188,6 +190,8 @@ impl schemars::JsonSchema for ResourceTimeout {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use serde_json::{Value, json};
 
     use crate::{Options, Request};
@@ -198,8 +202,8 @@ mod tests {
     }
 
     fn seconds(value: &Value, resource_type: &str) -> u64 {
-        let own = u64::from(ebb_catalog::find(resource_type).times.timeout) * 1000;
-        read(value.clone()).unwrap().resource_timeout.for_type(resource_type, own) / 1000
+        let own = Duration::from_secs(ebb_catalog::find(resource_type).times.timeout.into());
+        read(value.clone()).unwrap().resource_timeout.for_type(resource_type, own).as_secs()
     }
 
     #[test]

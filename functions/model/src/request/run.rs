@@ -9,7 +9,7 @@ use crate::id::execution::{ExecutionArn, run_id};
 use crate::json::is_default;
 use crate::request::saving::Saving;
 use crate::time::words;
-use crate::{Millis, Options, Refusal, RequestOption, Resource, ResourceId, Result, RunError, StackKey};
+use crate::{Instant, Options, Refusal, RequestOption, Resource, ResourceId, Result, RunError, StackKey};
 
 /// The role that Ebb assumes in another account.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
@@ -44,7 +44,7 @@ pub struct Run {
     pub execution: String,
     pub owner: String,
     /// The execution's start in milliseconds, the lock's `timestamp`.
-    pub timestamp: Millis,
+    pub timestamp: Instant,
     /// The account that owns the state and the stack. Every call for the state bucket has it as `ExpectedBucketOwner`.
     pub account: String,
     pub bucket: String,
@@ -61,7 +61,7 @@ pub struct Run {
     /// Only make a plan, and change nothing.
     pub dry_run: bool,
     /// `lastModified` of the state when the stack was chosen, in milliseconds; 0 if the state had none. `None` allows any state.
-    pub expected_last_modified: Option<Millis>,
+    pub expected_last_modified: Option<Instant>,
     /// The ID of the dry run beyond which it deletes nothing.
     pub plan: Option<String>,
     #[serde(default)]
@@ -246,16 +246,16 @@ impl Run {
     }
 
     /// Says whether the run is that of this execution: its ARN, its lock owner, its start and its ID all match.
-    pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {
+    pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Instant) -> bool {
         self.execution == execution_arn
             && self.owner == arn.owner()
             && (self.timestamp, &*self.run_id) == (started_at, &*run_id(execution_arn, started_at))
     }
 
     /// Refuses a stack whose state has changed since it was chosen. Works only until this run writes the state.
-    pub fn refuse_fresh(&self, last_modified: Option<Millis>) -> Result<()> {
+    pub fn refuse_fresh(&self, last_modified: Option<Instant>) -> Result<()> {
         match self.expected_last_modified {
-            Some(then) if then != last_modified.unwrap_or(0) => Err(deployed_again(last_modified)),
+            Some(then) if then != last_modified.unwrap_or(Instant::EPOCH) => Err(deployed_again(last_modified)),
             _ => Ok(()),
         }
     }
@@ -263,7 +263,7 @@ impl Run {
 
 /// The error for a stack whose state was written at `last_modified`, after the stack was chosen. Its age, due date and
 /// contents may be different now.
-pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
+pub fn deployed_again(last_modified: Option<Instant>) -> RunError {
     let at = last_modified.map_or_else(String::new, |at| format!(": its state was written on {}", words::in_utc(at)));
     Refusal::DeployedAgain.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
 }
@@ -297,7 +297,7 @@ mod tests {
     /// An older state, or one without a time, is a change, too: someone may have restored it.
     #[test]
     fn a_stack_is_refused_if_its_state_changed_after_it_was_chosen() {
-        let run = |expected: Option<Millis>| -> Run {
+        let run = |expected: Option<Instant>| -> Run {
             serde_json::from_value(serde_json::json!({
                 "runId": "r", "execution": ARN, "owner": "o", "timestamp": 1, "account": "123456789012", "bucket": "b",
                 "bucketRegion": "us-east-1", "prefix": "cdkd", "stack": "S", "region": "us-east-1", "dryRun": false,
@@ -305,22 +305,32 @@ mod tests {
             }))
             .unwrap()
         };
-        let (chosen, any) = (run(Some(1_786_786_212_123)), run(None));
-        assert_eq!(chosen.refuse_fresh(Some(1_786_786_212_123)), Ok(()));
+        let (chosen, any) = (run(Some(Instant::from_millis(1_786_786_212_123))), run(None));
+        assert_eq!(chosen.refuse_fresh(Some(Instant::from_millis(1_786_786_212_123))), Ok(()));
         for now in [None, Some(0), Some(1_786_786_212_122), Some(1_786_786_212_124)] {
+            let now = now.map(Instant::from_millis);
             assert_eq!(chosen.refuse_fresh(now), Err(deployed_again(now)));
             assert_eq!(any.refuse_fresh(now), Ok(()));
         }
-        let undated = run(Some(0));
-        assert_eq!((undated.refuse_fresh(None), undated.refuse_fresh(Some(1))), (Ok(()), Err(deployed_again(Some(1)))));
-        let run_error = deployed_again(Some(1_786_786_212_124));
+        let undated = run(Some(Instant::EPOCH));
+        assert_eq!(
+            (undated.refuse_fresh(None), undated.refuse_fresh(Some(Instant::from_millis(1)))),
+            (Ok(()), Err(deployed_again(Some(Instant::from_millis(1)))))
+        );
+        let run_error = deployed_again(Some(Instant::from_millis(1_786_786_212_124)));
         let expected = "the stack was deployed again, or torn down in part, after it was chosen: its state was written on Sat, 15 Aug 2026 at 09:30 UTC";
         assert_eq!((run_error.run_result, run_error.message.as_str()), (crate::RunResult::Refused, expected));
     }
 
     #[test]
     fn the_run_id_has_cdkds_form() {
-        assert_eq!(run_id(ARN, 1_786_786_212_123), "20260815T093012123Z-".to_owned() + &run_id(ARN, 0)[20..]);
-        assert_ne!(run_id(ARN, 0), run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:other", 0));
+        assert_eq!(
+            run_id(ARN, Instant::from_millis(1_786_786_212_123)),
+            "20260815T093012123Z-".to_owned() + &run_id(ARN, Instant::EPOCH)[20..]
+        );
+        assert_ne!(
+            run_id(ARN, Instant::EPOCH),
+            run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:other", Instant::EPOCH)
+        );
     }
 }

@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::json::is_default;
-use crate::text;
 use crate::text::fit::{List, More, fit, shorten_longest};
+use crate::{Instant, text};
 
 /// What a request has saved of the data that it names. The texts are display-safe.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -76,7 +76,7 @@ pub struct Risk {
 
 /// The ID of a plan that does not exist. A teardown that is bound to it saves its data and is recorded, but can delete nothing.
 pub fn plan_that_only_saves() -> String {
-    crate::run_id("", 0)
+    crate::run_id("", Instant::EPOCH)
 }
 
 /// Whether a request or a run with this `plan` is bound to [`plan_that_only_saves`].

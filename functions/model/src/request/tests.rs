@@ -57,7 +57,7 @@ fn every_field_is_read() {
             resource_timeout: ResourceTimeout(vec!["45m".to_owned()]),
         }
     );
-    assert_eq!(request.expected_last_modified, Some(1_786_786_212_123));
+    assert_eq!(request.expected_last_modified, Some(Instant::from_millis(1_786_786_212_123)));
     assert!(!format!("{request:?}").contains("a/b"), "Debug shows no external id");
 }
 
@@ -306,7 +306,7 @@ fn only_leftovers_is_a_boolean_or_a_time_and_never_null() {
     let parse = |value: &str| Request::parse(&format!(r#"{{"stack": "S", "confirm": "S", "onlyLeftovers": {value}}}"#));
     let only = |value: &str| parse(value).unwrap().options.only_leftovers;
     assert_eq!((only("true"), only("false")), (Some(super::OnlyLeftovers::All), None));
-    assert_eq!(only(r#""2026-11-30T18:00:00Z""#), Some(super::OnlyLeftovers::Before(1_796_061_600_000)));
+    assert_eq!(only(r#""2026-11-30T18:00:00Z""#), Some(super::OnlyLeftovers::Before(Instant::from_millis(1_796_061_600_000))));
     for wrong in ["null", "1", r#""true""#, r#""2026-11-30""#, "[]"] {
         assert!(parse(wrong).unwrap_err().message.starts_with("`onlyLeftovers` must be true, or a time"), "{wrong}");
     }

@@ -8,11 +8,10 @@ pub mod nearest;
 
 use std::borrow::Cow;
 
-use jiff::Timestamp;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::Millis;
+use crate::Instant;
 
 /// What is shown when nothing printable is left.
 pub(crate) const UNRENDERABLE: &str = "<unrenderable>";
@@ -121,23 +120,13 @@ pub fn escaped(name: &str) -> String {
 }
 
 /// A time as cdkd writes it: ISO 8601, UTC, milliseconds (`2026-08-15T09:30:12.123Z`).
-pub fn iso(at: Millis) -> String {
-    instant(at).map_or_else(|| format!("{at}ms"), |instant| format!("{instant:.3}"))
+pub fn iso(at: Instant) -> String {
+    format!("{:.3}", at.timestamp())
 }
 
 /// Says whether it is a control character, a line or paragraph separator, or a bidirectional override.
 fn is_hostile(c: char) -> bool {
     matches!(c, '\u{0}'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-}
-
-/// Converts milliseconds since 1970 to a timestamp, or returns `None` if they are out of range.
-pub(crate) fn instant(at: Millis) -> Option<Timestamp> {
-    Timestamp::from_millisecond(at.try_into().ok()?).ok()
-}
-
-/// Converts a timestamp to milliseconds since 1970, or returns `None` before 1970.
-pub(crate) fn millis(instant: Timestamp) -> Option<Millis> {
-    instant.as_millisecond().try_into().ok()
 }
 
 /// A message as a sentence: with a capital letter and a full stop.

@@ -1,16 +1,15 @@
 //! A length of time such as `72h` or `3 days`, which is stored in seconds: the age in a request, and the lifetime in a tag.
 
+use std::time::Duration;
+
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::duration::{self, Reading, SECOND, Unreadable};
+use super::days;
+use super::duration::{self, Reading, Unreadable};
 
-const MINUTE: u64 = 60;
-const HOUR: u64 = 3_600;
-const DAY: u64 = 86_400;
-const WEEK: u64 = 604_800;
 /// Ten years.
-const MAX: u64 = 520 * WEEK;
+const MAX: Duration = days(520 * 7);
 
 /// Why a text is no length of time. It is shown after the name of the field or the tag, and never has the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
@@ -32,15 +31,15 @@ pub enum NoDuration {
 /// tag has never been due, and must not become due without a deployment.
 pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
     let written = duration::parse(text, Reading::LONG)?;
-    if written.has_fraction || written.unit == SECOND {
+    if written.has_fraction || written.unit == Duration::from_secs(1) {
         return Err(NoDuration::NotADuration);
     }
-    in_range(written.millis / SECOND)
+    in_range(written.length.as_secs())
 }
 
 /// Returns the seconds if they are more than 0 and at most 520 weeks.
 fn in_range(seconds: u64) -> Result<u64, NoDuration> {
-    if (1..=MAX).contains(&seconds) { Ok(seconds) } else { Err(NoDuration::OutOfRange) }
+    if (1..=MAX.as_secs()).contains(&seconds) { Ok(seconds) } else { Err(NoDuration::OutOfRange) }
 }
 
 impl From<Unreadable> for NoDuration {
@@ -55,28 +54,29 @@ impl From<Unreadable> for NoDuration {
 
 /// Writes a length of time in the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
 pub fn in_words(seconds: u64) -> String {
-    let units = [(WEEK, "week"), (DAY, "day"), (HOUR, "hour")];
-    let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((MINUTE, "minute"));
+    let units =
+        [(days(7), "week"), (days(1), "day"), (Duration::from_hours(1), "hour")].map(|(unit, word)| (unit.as_secs(), word));
+    let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((60, "minute"));
     crate::text::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
 }
 
 /// Writes an age in seconds as whole minutes, such as `90min`. `None` becomes `0min`.
 pub fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / MINUTE))
+    serializer.serialize_str(&format!("{}min", seconds.unwrap_or_default() / 60))
 }
 
 /// Reads an age such as `1.5h` or `2 weeks` as seconds. It must be a whole number of minutes, and at most 520 weeks.
 pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     let age = String::deserialize(deserializer)?;
-    let millis = match duration::millis(&age, Reading::LONG) {
-        Ok(millis) => millis,
+    let length = match duration::read(&age, Reading::LONG) {
+        Ok(length) => length,
         Err(Unreadable::NotADuration) => {
             return Err(D::Error::custom("must be one number and its unit, such as 90min, 1.5h, 3d or 2 weeks"));
         }
         Err(why) => return Err(D::Error::custom(NoDuration::from(why))),
     };
-    let seconds = in_range(millis / SECOND).map_err(D::Error::custom)?;
-    if !millis.is_multiple_of(duration::MINUTE) {
+    let seconds = in_range(length.as_secs()).map_err(D::Error::custom)?;
+    if length != Duration::from_mins(seconds / 60) {
         return Err(D::Error::custom("must be a whole number of minutes"));
     }
     Ok(Some(seconds))
@@ -89,13 +89,13 @@ mod tests {
     #[test]
     fn letters_and_words_are_read_and_repeated_in_words() {
         for (text, expected, words) in [
-            ("72h", 72 * HOUR, "3 days"),
-            (" 36 Hours ", 36 * HOUR, "36 hours"),
-            ("1 day", DAY, "1 day"),
-            ("3D", 3 * DAY, "3 days"),
-            ("14days", 2 * WEEK, "2 weeks"),
-            ("90 minutes", 90 * MINUTE, "90 minutes"),
-            ("520w", MAX, "520 weeks"),
+            ("72h", 259_200, "3 days"),
+            (" 36 Hours ", 129_600, "36 hours"),
+            ("1 day", 86_400, "1 day"),
+            ("3D", 259_200, "3 days"),
+            ("14days", 1_209_600, "2 weeks"),
+            ("90 minutes", 5_400, "90 minutes"),
+            ("520w", MAX.as_secs(), "520 weeks"),
         ] {
             assert_eq!((seconds(text), in_words(expected).as_str()), (Ok(expected), words), "{text}");
         }

@@ -4,14 +4,13 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 
-/// Milliseconds since the Unix epoch, the unit of every instant in cdkd's files.
-pub type Millis = u64;
+use crate::Instant;
 
 /// The only source of time. Lambdas use the system's, the simulation a virtual one.
 #[async_trait]
 pub trait Clock: Send + Sync {
-    /// The local clock, in milliseconds since the epoch.
-    fn now(&self) -> Millis;
+    /// The local clock.
+    fn now(&self) -> Instant;
 
     async fn sleep(&self, duration: Duration);
 }

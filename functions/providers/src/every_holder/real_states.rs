@@ -6,7 +6,7 @@ use std::path::Path;
 use ebb_engine::waves::{PlanContext, disposition};
 use ebb_engine::{CriticalPath, Graph, Node, RunRecord, Status, Task, TaskOutcome, TaskResult, waves};
 use ebb_model::provider::blockers::{Action, Course, Identity};
-use ebb_model::{Layout, Preflight, Row, Run, StateDoc};
+use ebb_model::{Instant, Layout, Preflight, Row, Run, StateDoc};
 use serde_json::{Value, json};
 
 use super::cases::items;
@@ -109,8 +109,10 @@ fn aws(rows: &[Row]) -> Script {
 
 /// The record of a dry run during its checks, and these checks. Every retained resource exists.
 fn checks(run: &Run, graph: &Graph) -> (RunRecord, Vec<Task>) {
-    let (path, context) = (CriticalPath::from_graph(graph), PlanContext { now: 1, segment: 1, paused: false });
-    let (mut record, mut results) = (waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), 1), Vec::new());
+    let (path, context) =
+        (CriticalPath::from_graph(graph), PlanContext { now: Instant::from_millis(1), segment: 1, paused: false });
+    let (mut record, mut results) =
+        (waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), Instant::from_millis(1)), Vec::new());
     loop {
         record = waves::advance(record, graph, &path, &results, context);
         let tasks = waves::tasks(&record, graph, &path);

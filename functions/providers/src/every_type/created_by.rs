@@ -2,7 +2,7 @@
 //! from AWS, and Ebb would drop the record of a resource that exists.
 
 use ebb_catalog::registry;
-use ebb_model::{Code, Progress, ProvisionedBy};
+use ebb_model::{Code, Instant, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use super::{ARN, Sample, bench, physical_id, properties, providers};
@@ -114,7 +114,7 @@ async fn a_setting_is_compared_before_cloud_control_stands_in() {
 async fn cloud_control_finishes_a_delete_that_it_has_begun() {
     let mut bench = created_by_cloud_control("AWS::Kinesis::Stream", "clicks", json!({}));
     bench.callback_context.provider = Some(json!({ "generation": 0, "token": "t" }));
-    bench.callback_context.requested_at = Some(1);
+    bench.callback_context.requested_at = Some(Instant::from_millis(1));
     let script = Script::new().json(&["GetResourceRequestStatus"], 200, event("SUCCESS"));
     assert_eq!(bench.next(script).await, Ok(Progress::DELETED));
 }

@@ -1,7 +1,7 @@
 //! Where cdkd has recorded a unique ID, Ebb compares it before it changes anything.
 
 use ebb_catalog::{Method, registry, unique_ids};
-use ebb_model::{Code, Progress, ProvisionedBy, Reason};
+use ebb_model::{Code, Instant, Progress, ProvisionedBy, Reason};
 use serde_json::{Value, json};
 
 use super::{Sample, bench};
@@ -25,7 +25,7 @@ fn recorded(name: &str, id: Value) -> Bench {
     if name == "AWS::S3Tables::Table" {
         bench.resource.physical_id = "arn:aws:s3tables:us-east-1:123456789012:bucket/lake|sales|thing".into();
     }
-    bench.deployed_at = 1_764_500_000_000;
+    bench.deployed_at = Instant::from_millis(1_764_500_000_000);
     bench.resource.attributes.insert(unique_ids::attribute(name).unwrap().into(), id);
     bench
 }

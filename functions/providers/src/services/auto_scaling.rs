@@ -76,7 +76,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let Some(group) = describe(name(r, cx)?, cx).await? else { return Ok(Current::default()) };
     // Cloud Control has another name for the attribute than cdkd's own provider.
     let attribute = if r.has_unique_id() { "Arn" } else { "AutoScalingGroupARN" };
-    Ok(Current::unique(group.created_time().and_then(millis), attribute, group.auto_scaling_group_arn().unwrap_or_default()))
+    Ok(Current::unique(group.created_time().and_then(instant), attribute, group.auto_scaling_group_arn().unwrap_or_default()))
 }
 
 /// Returns the group's level of deletion protection, or `None` if none prevents the delete.

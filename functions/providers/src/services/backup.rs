@@ -63,7 +63,7 @@ pub(super) async fn points_of(r: &Resource, cx: &Cx<'_>) -> Result<Vec<FoundCopy
         let is_of_backup = point.recovery_point_arn().and_then(Arn::parse).is_some_and(|arn| arn.service == "backup");
         let has_key_of_vault = is_of_backup && r.resource_type.starts_with("AWS::DynamoDB::");
         if !has_key_of_vault && point.status != Some(RecoveryPointStatus::Deleting) {
-            found.push(FoundCopy { created_at: point.creation_date().and_then(millis), key: point.encryption_key_arn });
+            found.push(FoundCopy { created_at: point.creation_date().and_then(instant), key: point.encryption_key_arn });
         }
     }
     Ok(found)

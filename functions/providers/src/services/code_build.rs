@@ -12,7 +12,7 @@ pub(crate) async fn project(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the project was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.codebuild().batch_get_projects().names(name_of(r, "project/", cx)?).send().await?;
-    Ok(Current::created(found.projects().first().and_then(|project| project.created()).and_then(millis)))
+    Ok(Current::created(found.projects().first().and_then(|project| project.created()).and_then(instant)))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! key, which can be in another stack or region.
 
 use aws_sdk_ec2::types::Filter;
+use ebb_model::Instant;
 
 use super::listings;
 use super::listings::ListedItem;
@@ -19,7 +20,7 @@ pub(crate) enum Counted {
 pub(super) struct FoundCopy {
     /// The key that it reports, if it may be of an earlier resource with that name.
     pub(super) key: Option<String>,
-    pub(super) created_at: Option<Millis>,
+    pub(super) created_at: Option<Instant>,
 }
 
 /// Whether two ARNs show that a copy does not need the key that its source has. An ID or an alias proves nothing.
@@ -85,7 +86,7 @@ fn has_name(r: &Resource, name: &str) -> bool {
 /// Each life of a preview can have a database with the same name and a new key. Only Redshift can change the key of one.
 async fn may_need_its_key(copies: &[FoundCopy], r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     // Only the check before a delete knows that the resource with this name is the recorded one. A mark can be about an earlier one.
-    let can_tell = cx.deployed_at > 0 && counted == Counted::Lasting && !r.resource_type.starts_with("AWS::Redshift");
+    let can_tell = cx.deployed_at.is_set() && counted == Counted::Lasting && !r.resource_type.starts_with("AWS::Redshift");
     if !can_tell || copies.iter().all(|copy| copy.key.is_none()) {
         return Ok(!copies.is_empty());
     }

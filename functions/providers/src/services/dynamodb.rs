@@ -50,7 +50,7 @@ async fn describe_own(r: &Resource, cx: &Cx<'_>) -> Result<Arc<TableDescription>
 /// Reads the table's creation time, unique ID and key, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe_own(r, cx).await?;
-    let created_at = found.creation_date_time().and_then(millis);
+    let created_at = found.creation_date_time().and_then(instant);
     let current = Current::identified(r, created_at, found.table_id());
     Ok(Current { key: found.sse_description().and_then(|sse| sse.kms_master_key_arn.clone()), ..current })
 }

@@ -51,7 +51,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.ecr().describe_repositories().repository_names(name(r, cx)?).send().await?;
     Ok(Current::identified_by_time(
         r,
-        found.repositories().first().and_then(|repository| repository.created_at()).and_then(millis),
+        found.repositories().first().and_then(|repository| repository.created_at()).and_then(instant),
     ))
 }
 

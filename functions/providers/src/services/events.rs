@@ -91,7 +91,7 @@ async fn delete_rule(address: &RuleAddress<'_>, targets: &[String], cx: &Cx<'_>)
 /// Reads when the bus was created, for the comparison with its record.
 pub(crate) async fn current_bus(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.events().describe_event_bus().name(bus_name(&r.physical_id)).send().await?;
-    Ok(Current::created(found.creation_time().and_then(millis)))
+    Ok(Current::created(found.creation_time().and_then(instant)))
 }
 
 /// Deletes an event bus, and refuses the default one. AWS refuses to delete a bus that has rules. With `deleteData`, Ebb deletes

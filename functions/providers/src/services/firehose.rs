@@ -42,7 +42,7 @@ pub(crate) async fn delivery_stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let name = name_of(r, "deliverystream/", cx)?;
     let found = cx.aws.firehose().describe_delivery_stream().delivery_stream_name(name).send().await?;
-    Ok(Current::created(found.delivery_stream_description().and_then(|stream| stream.create_timestamp()).and_then(millis)))
+    Ok(Current::created(found.delivery_stream_description().and_then(|stream| stream.create_timestamp()).and_then(instant)))
 }
 
 /// Says whether the stream has failed because of its KMS key.

@@ -20,7 +20,7 @@ pub(crate) async fn stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the stream was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.kinesis().describe_stream_summary().stream_name(name_of(r, "stream/", cx)?).send().await?;
-    Ok(Current::created(found.stream_description_summary().and_then(|stream| millis(stream.stream_creation_timestamp()))))
+    Ok(Current::created(found.stream_description_summary().and_then(|stream| instant(stream.stream_creation_timestamp()))))
 }
 
 /// Deregisters a consumer. AWS may have deleted it with its stream.

@@ -1,6 +1,7 @@
 //! CloudWatch Logs: log groups, metric filters, subscription filters.
 
 use aws_sdk_cloudwatchlogs::types::LogGroup;
+use ebb_model::Instant;
 
 use crate::prelude::*;
 
@@ -33,9 +34,9 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
         return Ok(Current::default());
     }
     let Some(group) = find(r, cx).await? else { return Ok(Current::default()) };
-    let created_at: Option<Millis> = group.creation_time().and_then(|at| at.try_into().ok());
+    let created_at = group.creation_time().and_then(|at| at.try_into().ok()).map(Instant::from_millis);
     let arn = group.log_group_arn().or(group.arn().map(|arn| arn.trim_end_matches(":*")));
-    let id = arn.zip(created_at).map(|(arn, at)| format!("{arn}@{at}"));
+    let id = arn.zip(created_at).map(|(arn, at)| format!("{arn}@{}", at.as_millis()));
     Ok(Current::identified(r, created_at, id.as_deref()))
 }
 

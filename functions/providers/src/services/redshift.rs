@@ -21,7 +21,7 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.redshift().describe_clusters().cluster_identifier(&r.physical_id).send().await?;
     let Some(cluster) = found.clusters().first() else { return Ok(Current::default()) };
-    Ok(Current::identified(r, cluster.cluster_create_time().and_then(millis), cluster.cluster_namespace_arn()))
+    Ok(Current::identified(r, cluster.cluster_create_time().and_then(instant), cluster.cluster_namespace_arn()))
 }
 
 /// Returns a blocker if the cluster needs a final snapshot and is paused.
@@ -59,7 +59,7 @@ async fn wait_until_available(id: &str, name: String, cx: &Cx<'_>) -> Result<Sav
     if is_true(callback_context::get(cx, AVAILABLE)) {
         return Ok(Saved::In(name));
     }
-    let taken = callback_context::number(cx, TAKEN).unwrap_or_else(|| cx.clock.now());
+    let taken = callback_context::time(cx, TAKEN).unwrap_or_else(|| cx.clock.now());
     let wait = |seconds, note: &str, is_available: bool| {
         let context = callback_context::with(cx, [(TAKEN, json!(taken)), (AVAILABLE, json!(is_available))]);
         let message = format!("the final snapshot {name} is complete; {note}");

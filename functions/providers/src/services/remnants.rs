@@ -99,7 +99,7 @@ pub(crate) async fn bucket_age(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let listed = cx.aws.s3().list_buckets().prefix(name).send().await.ignore(&["AccessDenied"])?;
     let Some(listed) = listed else { return Ok(Current::default()) };
     match listed.buckets().iter().find(|bucket| bucket.name() == Some(name)) {
-        Some(bucket) => Ok(Current::created(bucket.creation_date().and_then(millis))),
+        Some(bucket) => Ok(Current::created(bucket.creation_date().and_then(instant))),
         None if listed.continuation_token().is_some() => Ok(Current::default()),
         None => Err(CallError::inside("NoSuchBucket", "the account has no bucket with this name").into()),
     }

@@ -7,6 +7,8 @@ pub(super) mod emptying;
 mod identities;
 mod object_lock;
 
+use ebb_model::Instant;
+
 use crate::prelude::*;
 
 /// Returns the bucket's name in an ARN, or any other id as it is.
@@ -24,12 +26,12 @@ fn bucket_of(r: &Resource) -> Result<&str> {
 
 /// Says whether the bucket has a version of an object that was written before `time`. S3 lists objects by name and not by age, so
 /// Ebb reads the first 10,000 versions. In a larger bucket, its own date stands in for the others.
-pub(crate) async fn has_object_before(r: &Resource, time: Millis, cx: &Cx<'_>) -> Result<bool> {
+pub(crate) async fn has_object_before(r: &Resource, time: Instant, cx: &Cx<'_>) -> Result<bool> {
     const MOST_PAGES: usize = 10;
     let mut list = cx.aws.s3().list_object_versions().bucket(name(unmasked_id(r)?)).expected_bucket_owner(&cx.run.account);
     for _ in 0..MOST_PAGES {
         let page = list.clone().send().await?;
-        if page.versions().iter().filter_map(|version| version.last_modified().and_then(millis)).any(|at| at < time) {
+        if page.versions().iter().filter_map(|version| version.last_modified().and_then(instant)).any(|at| at < time) {
             return Ok(true);
         }
         if page.is_truncated != Some(true) {

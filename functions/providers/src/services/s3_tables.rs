@@ -54,7 +54,7 @@ pub(crate) async fn current_table(r: &Resource, cx: &Cx<'_>) -> Result<Current> 
     }
     let [bucket, namespace, name] = parts(r, "tableBucketARN|namespace|name", cx)?;
     let found = cx.aws.s3tables().get_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await?;
-    Ok(Current::identified(r, millis(found.created_at()), Some(found.table_arn())))
+    Ok(Current::identified(r, instant(found.created_at()), Some(found.table_arn())))
 }
 
 /// Reads the namespace or the table, only to fail if it does not exist.
@@ -76,7 +76,7 @@ pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<()> {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     let found = cx.aws.s3tables().get_table_bucket().table_bucket_arn(bucket).send().await?;
-    Ok(Current::created(millis(found.created_at())))
+    Ok(Current::created(instant(found.created_at())))
 }
 
 /// Returns a data blocker if the bucket has tables that are not the stack's, unless the request sets `deleteData`.

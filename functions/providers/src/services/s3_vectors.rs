@@ -42,7 +42,7 @@ pub(crate) async fn bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bloc
 /// Reads when the vector bucket was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3vectors().get_vector_bucket().vector_bucket_name(name_of(r, "bucket/", cx)?).send().await?;
-    Ok(Current::identified_by_time(r, found.vector_bucket().and_then(|bucket| millis(bucket.creation_time()))))
+    Ok(Current::identified_by_time(r, found.vector_bucket().and_then(|bucket| instant(bucket.creation_time()))))
 }
 
 #[cfg(test)]

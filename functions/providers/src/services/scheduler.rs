@@ -19,7 +19,7 @@ pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let Some(Address { name, group }) = address(r, cx).await? else { return Ok(Current::default()) };
     let found = cx.aws.scheduler().get_schedule().name(name).set_group_name(group).send().await?;
-    Ok(Current::identified_by_time(r, found.creation_date().and_then(millis)))
+    Ok(Current::identified_by_time(r, found.creation_date().and_then(instant)))
 }
 
 /// Returns the recorded address of a schedule. If the record has neither a group nor any properties, Ebb searches all groups: it

@@ -18,7 +18,7 @@ pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.servicediscovery().get_service().id(name_of(r, "service/", cx)?).send().await;
     let service = contents::unless_denied(found.map_err(Into::into), cx)?.and_then(|found| found.service);
-    Ok(Current::created(service.and_then(|service| millis(&service.create_date?))))
+    Ok(Current::created(service.and_then(|service| instant(&service.create_date?))))
 }
 
 #[cfg(test)]

@@ -33,13 +33,13 @@ pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the state machine was created, which also tells it from another one with the same name.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(&r.physical_id, cx).send().await?;
-    Ok(Current::identified_by_time(r, millis(found.creation_date())))
+    Ok(Current::identified_by_time(r, instant(found.creation_date())))
 }
 
 /// Reads when the activity was created, for the comparison with its record.
 pub(crate) async fn current_activity(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.sfn().describe_activity().activity_arn(&r.physical_id).send().await?;
-    Ok(Current::created(millis(found.creation_date())))
+    Ok(Current::created(instant(found.creation_date())))
 }
 
 /// Deletes an activity.
@@ -50,7 +50,7 @@ pub(crate) async fn activity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::{Code, Progress};
+    use ebb_model::{Code, Instant, Progress};
     use serde_json::{Value, json};
 
     use crate::testing::{Bench, Script};
@@ -88,7 +88,7 @@ mod tests {
         let script = Script::new().json(describe, 200, machine("ACTIVE")).json(describe, 200, machine("ACTIVE"));
         let mut bench = Bench::new(TYPE, ARN, json!({}));
         // The first read compares the machine with its record.
-        bench.deployed_at = 1_765_000_000_000;
+        bench.deployed_at = Instant::from_millis(1_765_000_000_000);
         let answer = bench.next(script.json(&["DeleteStateMachine", ARN], 200, json!({}))).await;
         assert!(matches!(answer, Ok(Progress::InProgress { .. })), "{answer:?}");
     }

@@ -1,7 +1,7 @@
 //! SQS: queues and queue policies.
 
 use aws_sdk_sqs::types::QueueAttributeName;
-use ebb_model::ProvisionedBy;
+use ebb_model::{Instant, ProvisionedBy};
 
 use crate::prelude::*;
 
@@ -14,7 +14,7 @@ pub(crate) async fn queue(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the queue was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let created = attribute(&r.physical_id, QueueAttributeName::CreatedTimestamp, cx).await?;
-    Ok(Current::created(created.and_then(|seconds| seconds.parse::<u64>().ok()).map(|seconds| seconds * 1000)))
+    Ok(Current::created(created.and_then(|seconds| seconds.parse::<u64>().ok()).map(Instant::from_secs)))
 }
 
 /// Reads one attribute of a queue, or returns `None` if it is not set.

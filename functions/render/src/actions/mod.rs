@@ -6,12 +6,12 @@ mod stop;
 mod unlock;
 
 use ebb_model::text::sentence;
-use ebb_model::{Millis, StackRef, text};
+use ebb_model::{Instant, StackRef, text};
 pub use stop::{RunToStop, way_to_stop};
 pub use unlock::{BEFORE_UNLOCK, why_not_unlock};
 
 /// Writes a time for the reader.
-pub(crate) type When<'a> = &'a dyn Fn(Millis) -> String;
+pub(crate) type When<'a> = &'a dyn Fn(Instant) -> String;
 
 const MOST_ACCOUNTS: usize = 10;
 

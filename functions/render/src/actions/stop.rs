@@ -2,7 +2,7 @@
 
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::request::NameInSweep;
-use ebb_model::{ExecutionArn, account_of_role, text};
+use ebb_model::{ExecutionArn, Instant, account_of_role, text};
 use serde_json::Value;
 
 use super::accounts_in_words;
@@ -30,7 +30,8 @@ impl RunToStop {
 
     /// Describes the sweep or teardown with this input. If the input names neither, the title is only `the run`.
     pub fn from_input(execution: &str, input: &str) -> Self {
-        if let Ok(sweep) = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, 0, "cdkd")) {
+        if let Ok(sweep) = SweepRequest::parse(input).and_then(|request| Sweep::begin(request, execution, Instant::EPOCH, "cdkd"))
+        {
             return RunToStop::sweep(&sweep);
         }
         let input: Value = serde_json::from_str(input).unwrap_or_default();

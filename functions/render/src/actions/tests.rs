@@ -11,7 +11,7 @@ const EXECUTIONS: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-";
 fn every_answer_to_a_keep_names_its_account() {
     let stack = StackRef { stack: "shop".into(), region: "us-east-1".into() };
     let words = StackWords { stack: &stack, account: "210987654321" };
-    let kept = Kept::new(5, "Ana", "demo", 1);
+    let kept = Kept::new(Instant::from_millis(5), "Ana", "demo", Instant::from_millis(1));
     let said = [Keeping::Kept, Keeping::KeptLonger, Keeping::TooLate]
         .map(|keeping| words.sentence(&words.kept(&keeping(kept.clone()), &|_| "Friday".to_owned())));
     assert_eq!(said[0], "shop in us-east-1 is kept until Friday (account 210987654321).");
@@ -20,7 +20,7 @@ fn every_answer_to_a_keep_names_its_account() {
 
 #[test]
 fn commands_and_installations_of_other_versions_read_the_answer_to_a_keep() {
-    let keeping = Keeping::TooLate(Kept::new(5, "Ana", "demo", 1));
+    let keeping = Keeping::TooLate(Kept::new(Instant::from_millis(5), "Ana", "demo", Instant::from_millis(1)));
     let answer = KeepAnswer { keeping: keeping.clone(), lock_owner: Some("ebb@1:r/ebb-teardown/x".into()) };
     assert_eq!(serde_json::from_value::<Keeping>(json!(answer)).unwrap(), keeping);
     assert_eq!(serde_json::from_value::<KeepAnswer>(json!(keeping)).unwrap(), KeepAnswer { lock_owner: None, ..answer });

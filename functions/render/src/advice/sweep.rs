@@ -8,8 +8,8 @@ use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::{NoResult, Outlook, StackEnd, StackReport};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::request::in_requests;
-use ebb_model::time::duration::DAY;
-use ebb_model::{Millis, Request, RunResult, Scope, is_stack_name};
+use ebb_model::time::{days, rounded_up};
+use ebb_model::{Instant, Request, RunResult, Scope, is_stack_name};
 
 use crate::advice::requests::for_others;
 use crate::advice::{End, Situation, Swept, advise};
@@ -42,7 +42,7 @@ impl Commands {
     }
 
     /// Rebuilds the sweep from its input, for a caller that has only the execution. Returns `None` if the input is no sweep.
-    pub fn from_input(ebb: Ebb, input: &str, execution: &str, started_at: Millis) -> Option<Self> {
+    pub fn from_input(ebb: Ebb, input: &str, execution: &str, started_at: Instant) -> Option<Self> {
         let sweep = Sweep::begin(SweepRequest::parse(input).ok()?, execution, started_at, UNNAMED).ok()?;
         Some(Commands { ebb, sweep })
     }
@@ -108,16 +108,16 @@ impl Commands {
 
     /// Returns the `ebb keep` that outlasts the notice, which ends at `until`, by `KEEP_DAYS`. Returns `None` if the stack's
     /// location is not known, or a name cannot be printed.
-    pub fn keep(&self, which: Which<'_>, until: Millis) -> Option<String> {
+    pub fn keep(&self, which: Which<'_>, until: Instant) -> Option<String> {
         self.keep_with(which, &[], until)
     }
 
     /// Returns one `ebb keep` for the stack and for `others` in the same place, as `keep` does for one stack.
-    pub(crate) fn keep_with(&self, which: Which<'_>, others: &[&str], until: Millis) -> Option<String> {
+    pub(crate) fn keep_with(&self, which: Which<'_>, others: &[&str], until: Instant) -> Option<String> {
         if !others.iter().copied().all(is_stack_name) {
             return None;
         }
-        let days = until.saturating_sub(self.sweep.timestamp).div_ceil(DAY) + KEEP_DAYS;
+        let days = rounded_up(until - self.sweep.timestamp, days(1)) + KEEP_DAYS;
         let keep = Verb::Keep.alone().names(others.iter().copied()).flags([Flag::ForDays(days)]);
         self.for_owner(keep, which)
     }
@@ -179,7 +179,13 @@ mod tests {
     fn sweep(mut request: Value) -> Commands {
         (request["name"], request["confirm"]) = ("n".into(), "n".into());
         request["select"] = json!({"olderThan": "1d"});
-        Commands::from_input(Ebb { name: "ebb".into(), ..Ebb::default() }, &request.to_string(), EXECUTION, 3 * DAY).unwrap()
+        Commands::from_input(
+            Ebb { name: "ebb".into(), ..Ebb::default() },
+            &request.to_string(),
+            EXECUTION,
+            Instant::EPOCH + days(3),
+        )
+        .unwrap()
     }
 
     fn commands(sweep: &Commands, mut stack: Value) -> Vec<String> {
@@ -251,6 +257,9 @@ mod tests {
     #[test]
     fn a_keep_outlasts_the_longest_notice() {
         let which = Which { stack: "S", region: "r", account: "", location: None };
-        assert_eq!(sweep(json!({})).keep(which, 10 * DAY).as_deref(), Some("ebb keep S --for 14d --stack-region r"));
+        assert_eq!(
+            sweep(json!({})).keep(which, Instant::EPOCH + days(10)).as_deref(),
+            Some("ebb keep S --for 14d --stack-region r")
+        );
     }
 }

@@ -1,5 +1,5 @@
 use ebb_model::request::context::RequestContext;
-use ebb_model::{Request, StackRef};
+use ebb_model::{Instant, Request, StackRef};
 use serde_json::{Value, json};
 
 use super::*;
@@ -127,7 +127,7 @@ fn no_command_repeats_a_request_that_only_saves() {
     let result_for =
         |plan: String| commands(&json!({"stack": "S", "plan": plan}), json!({"result": "Refused", "refusal": "PlanNotValid"}));
     assert_eq!(result_for(ebb_model::request::saving::plan_that_only_saves()), [""; 0]);
-    assert_eq!(result_for(ebb_model::run_id("plan", 1)), ["ebb destroy S"]);
+    assert_eq!(result_for(ebb_model::run_id("plan", Instant::from_millis(1))), ["ebb destroy S"]);
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Ebb {
     /// <https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_LogGroup.html>
     pub(crate) fn find_old_logs(&self, logs: &OldLogs, ways: &WaysBack) -> LogSearch {
         let (name, place) = (quoted(&logs.name), self.aws_flags(ways));
-        let query = quoted_whole(&format!("logGroups[?creationTime<`{}`].[arn]", logs.left_at));
+        let query = quoted_whole(&format!("logGroups[?creationTime<`{}`].[arn]", logs.left_at.as_millis()));
         LogSearch {
             command: format!("aws logs describe-log-groups --log-group-name-prefix {name} {place} --query {query} --output text"),
             quoted_arn: quoted_whole(&format!(":{}:log-group:{}:", ways.account, logs.name)),

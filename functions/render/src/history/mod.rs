@@ -8,12 +8,12 @@ use ebb_api::history::{Attention, HistoryRun};
 use ebb_engine::sweep::summary::SweepOutput;
 use ebb_engine::{Guardrails, RunOutput};
 use ebb_model::text::count;
-use ebb_model::{Millis, RunResult};
+use ebb_model::{Instant, RunResult};
 
 use crate::mail::{Detail, Subject, TeardownDetail};
 
 /// Adds how it ended. `detail` is that of the notification about `finished`.
-pub fn add_end(run: &mut HistoryRun, finished: &Finished, detail: &Detail, ended_at: Millis, guardrails: &Guardrails) {
+pub fn add_end(run: &mut HistoryRun, finished: &Finished, detail: &Detail, ended_at: Instant, guardrails: &Guardrails) {
     let has_failed = !detail.result.succeeds();
     run.ended_at = Some(ended_at);
     run.result = Some(detail.result);

@@ -1,7 +1,7 @@
 use ebb_api::finished::Finished;
 use ebb_api::history::{History, HistoryFilter, HistoryRun};
 use ebb_engine::Guardrails;
-use ebb_model::{End, Execution, Millis, RunResult};
+use ebb_model::{End, Execution, Instant, RunResult};
 use serde_json::{Value, json};
 
 use crate::history::add_end;
@@ -11,7 +11,7 @@ const HOME: &str = "123456789012";
 const SWEEP_ID: &str = "20260815T093012123Z-1a2b3c4d";
 
 /// An execution that began and ended at `at`. Without an output it is still running.
-fn run(machine: &str, name: &str, at: Millis, input: Value, output: Value) -> HistoryRun {
+fn run(machine: &str, name: &str, at: Instant, input: Value, output: Value) -> HistoryRun {
     let guardrails = Guardrails::from_vars(|name| (name == "EBB_APP").then(|| "ebb".to_owned())).unwrap();
     let arn = format!("arn:aws:states:us-east-1:{HOME}:execution:ebb-{machine}:{name}");
     let end = output["result"].as_str().and_then(RunResult::from_name).map(|result| {
@@ -36,12 +36,18 @@ fn request(more: Value) -> Value {
     request
 }
 
-fn teardown(at: Millis, result: &str, more: Value) -> HistoryRun {
-    run("teardown", &format!("run-{at}"), at, request(more), json!({ "result": result }))
+fn teardown(at: Instant, result: &str, more: Value) -> HistoryRun {
+    run("teardown", &format!("run-{}", at.as_millis()), at, request(more), json!({ "result": result }))
 }
 
-fn sweep(at: Millis, pattern: &str, output: Value) -> HistoryRun {
-    run("sweep", &format!("run-{at}"), at, json!({"name": "old", "confirm": "old", "select": {"names": [pattern]}}), output)
+fn sweep(at: Instant, pattern: &str, output: Value) -> HistoryRun {
+    run(
+        "sweep",
+        &format!("run-{}", at.as_millis()),
+        at,
+        json!({"name": "old", "confirm": "old", "select": {"names": [pattern]}}),
+        output,
+    )
 }
 
 fn partial(stacks: Value, counts: Value) -> Value {
@@ -74,15 +80,27 @@ fn only_a_later_run_of_the_same_stack_closes_a_failure() {
         ("Partial", "Deleted", json!({"stack": "Web", "confirm": "Web"}), "open"),
         ("Partial", "Deleted", other_account, "open"),
     ] {
-        assert_eq!(fate(vec![teardown(1, first, json!({})), teardown(2, then, more.clone())]), expected, "{first} {then} {more}");
+        assert_eq!(
+            fate(vec![
+                teardown(Instant::from_millis(1), first, json!({})),
+                teardown(Instant::from_millis(2), then, more.clone())
+            ]),
+            expected,
+            "{first} {then} {more}"
+        );
     }
-    let runs = shown(vec![teardown(1, "Deleted", json!({})), teardown(2, "Partial", json!({}))], &HistoryFilter::default());
+    let runs = shown(
+        vec![teardown(Instant::from_millis(1), "Deleted", json!({})), teardown(Instant::from_millis(2), "Partial", json!({}))],
+        &HistoryFilter::default(),
+    );
     assert!(runs[0].is_open(), "an earlier success mends nothing");
 }
 
 #[test]
 fn a_stack_that_a_sweep_spares_has_not_failed() {
-    let kept = |name: &str| run("teardown", name, 1, request(json!({})), json!({"result": "Refused", "refusal": "Kept"}));
+    let kept = |name: &str| {
+        run("teardown", name, Instant::from_millis(1), request(json!({})), json!({"result": "Refused", "refusal": "Kept"}))
+    };
     let failed = HistoryFilter { failed: true, ..HistoryFilter::default() };
     assert_eq!(shown(vec![kept(&format!("{SWEEP_ID}-0.0-Shop"))], &failed).len(), 0);
     let [by_hand] = &shown(vec![kept("by-hand")], &failed)[..] else { panic!() };
@@ -91,28 +109,43 @@ fn a_stack_that_a_sweep_spares_has_not_failed() {
 
 #[test]
 fn a_sweep_is_open_while_one_of_its_stacks_is() {
-    let failure = teardown(1, "Partial", json!({}));
+    let failure = teardown(Instant::from_millis(1), "Partial", json!({}));
     let shop = json!({"stack": "Shop", "region": "us-east-1", "account": HOME, "result": "Partial", "runId": failure.run_id});
     let fate_of_sweep = |output: Value, later: Vec<HistoryRun>| {
-        let runs = shown([vec![failure.clone(), sweep(2, "S*", output)], later].concat(), &HistoryFilter::default());
+        let runs = shown(
+            [vec![failure.clone(), sweep(Instant::from_millis(2), "S*", output)], later].concat(),
+            &HistoryFilter::default(),
+        );
         json!(runs[runs.len() - 2].attention)["is"].take()
     };
     let one = partial(json!([shop]), json!({"chosen": 1, "failed": 1}));
     let done = json!({"result": "Deleted", "counts": {"chosen": 1, "deleted": 1}});
     assert_eq!(fate_of_sweep(one.clone(), vec![]), "open");
-    assert_eq!(fate_of_sweep(one.clone(), vec![teardown(3, "Partial", json!({}))]), "open");
-    assert_eq!(fate_of_sweep(one.clone(), vec![teardown(3, "Deleted", json!({}))]), "settled");
-    assert_eq!(fate_of_sweep(one.clone(), vec![sweep(3, "S*", done.clone())]), "triedAgain");
-    assert_eq!(fate_of_sweep(one.clone(), vec![sweep(3, "Web*", done)]), "open", "the same name, and other stacks");
-    assert_eq!(fate_of_sweep(one, vec![sweep(3, "S*", json!({"result": "Interrupted"}))]), "open");
+    assert_eq!(fate_of_sweep(one.clone(), vec![teardown(Instant::from_millis(3), "Partial", json!({}))]), "open");
+    assert_eq!(fate_of_sweep(one.clone(), vec![teardown(Instant::from_millis(3), "Deleted", json!({}))]), "settled");
+    assert_eq!(fate_of_sweep(one.clone(), vec![sweep(Instant::from_millis(3), "S*", done.clone())]), "triedAgain");
+    assert_eq!(
+        fate_of_sweep(one.clone(), vec![sweep(Instant::from_millis(3), "Web*", done)]),
+        "open",
+        "the same name, and other stacks"
+    );
+    assert_eq!(fate_of_sweep(one, vec![sweep(Instant::from_millis(3), "S*", json!({"result": "Interrupted"}))]), "open");
     let cut = partial(json!([shop]), json!({"chosen": 9, "failed": 9}));
-    assert_eq!(fate_of_sweep(cut, vec![teardown(3, "Deleted", json!({}))]), "open", "the output lists only one of nine");
+    assert_eq!(
+        fate_of_sweep(cut, vec![teardown(Instant::from_millis(3), "Deleted", json!({}))]),
+        "open",
+        "the output lists only one of nine"
+    );
 }
 
 #[test]
 fn the_history_of_a_stack_has_the_sweeps_that_left_it_without_a_teardown() {
     let blocked = |stack: &str| json!({"stack": stack, "region": "us-east-1", "account": HOME, "result": "Blocked"});
-    let runs = vec![sweep(1, "*", partial(json!([blocked("Net"), blocked("Dns")]), json!({"chosen": 2, "blocked": 2})))];
+    let runs = vec![sweep(
+        Instant::from_millis(1),
+        "*",
+        partial(json!([blocked("Net"), blocked("Dns")]), json!({"chosen": 2, "blocked": 2})),
+    )];
     let stacks = |name: &str| {
         let runs = shown(runs.clone(), &HistoryFilter { name: Some(name.into()), ..HistoryFilter::default() });
         Vec::from_iter(runs.into_iter().flat_map(|run| run.stacks).map(|left| left.stack.stack)).join(" ")
@@ -123,7 +156,7 @@ fn the_history_of_a_stack_has_the_sweeps_that_left_it_without_a_teardown() {
 
 #[test]
 fn the_execution_shows_what_has_started_it() {
-    let by = |name: &str, input: Value| json!(run("teardown", name, 1, input, Value::Null).started_by);
+    let by = |name: &str, input: Value| json!(run("teardown", name, Instant::from_millis(1), input, Value::Null).started_by);
     let plain = || request(json!({}));
     assert_eq!(by(&format!("{SWEEP_ID}-0.7-Shop"), plain()), json!({"is": "sweep", "sweepId": SWEEP_ID}));
     assert_eq!(by("Shop-09aa6947d4", plain()), json!({"is": "command"}));
@@ -138,7 +171,7 @@ fn the_execution_shows_what_has_started_it() {
 #[test]
 fn an_event_without_a_target_says_nothing_about_the_stack_at_home() {
     let input = json!({"requestedBy": "210987654321", "request": request(json!({}))});
-    let refused = run("teardown", "x", 1, input, json!({"result": "Refused", "refusal": "TargetMissing"}));
+    let refused = run("teardown", "x", Instant::from_millis(1), input, json!({"result": "Refused", "refusal": "TargetMissing"}));
     assert_eq!((refused.accounts.join(" "), refused.place()), ("210987654321".to_owned(), None));
 }
 
@@ -147,12 +180,12 @@ fn others_learn_neither_an_external_id_nor_an_input_that_is_not_valid() {
     let target = json!({"roleArn": "arn:aws:iam::210987654321:role/r", "externalId": "hunter2"});
     let left = json!([{"stack": "Net", "region": "us-east-1", "account": "210987654321", "result": "Blocked"}]);
     let input = json!({"name": "n", "confirm": "n", "target": target, "select": {"names": ["N*"]}});
-    let sweep_json = run("sweep", "x", 1, input, partial(left, json!({"chosen": 1, "blocked": 1})));
+    let sweep_json = run("sweep", "x", Instant::from_millis(1), input, partial(left, json!({"chosen": 1, "blocked": 1})));
     assert!(sweep_json.stacks[0].place.is_some());
     for run in [
         sweep_json,
-        teardown(1, "Partial", json!({ "target": target })),
-        teardown(1, "InvalidRequest", json!({"pin": "hunter2"})),
+        teardown(Instant::from_millis(1), "Partial", json!({ "target": target })),
+        teardown(Instant::from_millis(1), "InvalidRequest", json!({"pin": "hunter2"})),
     ] {
         let run = run.without_external_ids();
         let text = json!(run).to_string();
@@ -163,14 +196,15 @@ fn others_learn_neither_an_external_id_nor_an_input_that_is_not_valid() {
 
 #[test]
 fn a_list_that_is_cut_says_so_and_has_every_running_one() {
-    let mut runs = Vec::from_iter((1..=3).map(|at| teardown(at, "Deleted", json!({}))));
-    runs.push(teardown(0, "still running", json!({})));
+    let mut runs = Vec::from_iter((1..=3).map(|at| teardown(Instant::from_millis(at), "Deleted", json!({}))));
+    runs.push(teardown(Instant::EPOCH, "still running", json!({})));
     let result_for = |most| {
         let shown =
             History { runs: runs.clone(), ..History::default() }.shown(&HistoryFilter { most, ..HistoryFilter::default() });
         (Vec::from_iter(shown.runs.iter().map(|run| run.ended_at)), shown.more_until)
     };
-    assert_eq!(result_for(Some(2)), (vec![None, Some(3), Some(2)], Some(1)));
+    let at = |millis| Some(Instant::from_millis(millis));
+    assert_eq!(result_for(Some(2)), (vec![None, at(3), at(2)], at(1)));
     assert_eq!(result_for(Some(3)).1, None);
 }
 
@@ -178,6 +212,9 @@ fn a_list_that_is_cut_says_so_and_has_every_running_one() {
 fn a_sweep_that_calls_for_leftovers_is_among_the_failures_whatever_the_next_one_says() {
     let left = json!({"stack": "Pr-1", "region": "us-east-1", "name": "orders", "id": "Orders@left-1a", "reason": ""});
     let calling = json!({"result": "NothingToDo", "counts": {"chosen": 0, "stuck": 1}, "stuck": [left]});
-    let runs = vec![sweep(1, "Pr-*", calling), sweep(2, "Pr-*", json!({"result": "NothingToDo"}))];
+    let runs = vec![
+        sweep(Instant::from_millis(1), "Pr-*", calling),
+        sweep(Instant::from_millis(2), "Pr-*", json!({"result": "NothingToDo"})),
+    ];
     assert_eq!(shown(runs, &HistoryFilter { failed: true, ..HistoryFilter::default() }).len(), 1);
 }

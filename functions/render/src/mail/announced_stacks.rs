@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_api::objection::MAX_STACKS;
 use ebb_engine::stack_order;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 
 use super::Announced;
 use super::body::filled;
@@ -22,7 +22,7 @@ pub(super) struct Room {
 }
 
 /// The first `room.names` of the `stacks`, below a heading for each place.
-pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until: Millis) -> String {
+pub(super) fn list(stacks: &[Announced], room: Room, commands: &Commands, until: Instant) -> String {
     let blocks = blocks(&stacks[..room.names]);
     let mut lines = Vec::new();
     let mut last_heading = String::new();
@@ -116,7 +116,7 @@ fn lost(block: &[&Announced]) -> Option<String> {
 }
 
 /// Returns the indented `ebb keep` for all stacks of a block, or `None` if it cannot be printed.
-fn keep(block: &[&Announced], commands: &Commands, until: Millis) -> Option<String> {
+fn keep(block: &[&Announced], commands: &Commands, until: Instant) -> Option<String> {
     let (first, others) = block.split_first()?;
     let others: Vec<&str> = others.iter().map(|one| one.chosen.stack.as_str()).collect();
     Some(format!("  {}", commands.keep_with(which(first), &others, until)?))

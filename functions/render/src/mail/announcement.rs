@@ -8,7 +8,7 @@ use ebb_engine::sweep::{Chosen, Sweep};
 use ebb_model::aws::links;
 use ebb_model::text::count;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{ExecutionArn, Millis, Request, Scope, text};
+use ebb_model::{ExecutionArn, Instant, Request, Scope, text};
 use serde_json::{Value, json};
 
 use super::MAX_SUBJECT;
@@ -27,13 +27,13 @@ pub struct Announced {
     /// The number of its location.
     pub location: Option<usize>,
     /// The earlier time for which another sweep has announced it.
-    pub earlier: Option<Millis>,
+    pub earlier: Option<Instant>,
     pub chosen: Chosen,
 }
 
 /// The announcement in at most `bytes` of JSON. It leaves out each `ebb save` first, then the keeps, down to one as an example,
 /// then lost data, and then names.
-pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
+pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Instant, stacks: &[Announced]) -> Value {
     let mut room = Room { names: stacks.len(), losses: stacks.len(), commands: stacks.len(), saves: stacks.len() };
     loop {
         let announcement = naming(room, sweep, ebb, until, stacks);
@@ -54,7 +54,7 @@ pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &
 }
 
 /// Returns the event and the mail of an announcement, with as many names, losses and commands as `room` allows.
-fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
+fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Instant, stacks: &[Announced]) -> Value {
     let app = ebb.name.as_str();
     let (when, stacks_in_words) =
         (day_and_time(until), [sweep.options.scope().before_stack(), &count(stacks.len(), "stack")].concat());
@@ -127,8 +127,8 @@ fn naming(room: Room, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announc
 
 /// Returns the earliest time at which any sweep deletes one of the stacks, with `or later` if their times differ. Whoever reads
 /// only the subject must not learn a date after the one on which another sweep deletes the stack.
-fn first_delete(stacks: &[Announced], until: Millis) -> String {
-    let times: BTreeSet<Millis> = stacks.iter().map(|one| one.earlier.unwrap_or(until)).collect();
+fn first_delete(stacks: &[Announced], until: Instant) -> String {
+    let times: BTreeSet<Instant> = stacks.iter().map(|one| one.earlier.unwrap_or(until)).collect();
     let first = day_and_time(times.first().copied().unwrap_or(until));
     if times.len() > 1 { format!("{first} UTC or later") } else { format!("{first} UTC") }
 }

@@ -3,6 +3,7 @@
 use ebb_api::finished::Finished;
 use ebb_engine::outcome::Plan;
 use ebb_engine::sweep::{Sweep, SweepRequest};
+use ebb_model::Instant;
 use ebb_model::request::context::RequestContext;
 use ebb_model::request::name_of_command;
 use serde_json::{Value, json};
@@ -27,7 +28,7 @@ fn ended(machine: &str, name: &str, input: &Value, output: &Value) -> Finished {
         output: succeeds.then(|| output.to_string()),
         error: None,
         cause: (!succeeds).then(|| output.to_string()),
-        started_at: 1_786_786_212_123,
+        started_at: Instant::from_millis(1_786_786_212_123),
     }
 }
 
@@ -246,7 +247,7 @@ fn the_trial_of_the_doctor_passes_the_filter() {
 #[test]
 fn an_announcement_is_a_notice_if_it_has_stacks() {
     let request = SweepRequest::parse(&json!({"noticeHours": 24, "request": sweep_request()}).to_string()).unwrap();
-    let sweep = Sweep::begin(request, &arn("sweep", UNNAMED), 1_797_514_260_000, "cdkd").unwrap();
+    let sweep = Sweep::begin(request, &arn("sweep", UNNAMED), Instant::from_millis(1_797_514_260_000), "cdkd").unwrap();
     let chosen = json!({"stack": "Pr-1", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {},
         "forecast": {"resources": 1, "waves": 1, "seconds": 1}});
     let stacks = [("123456789012".to_owned(), serde_json::from_value(chosen).unwrap())];

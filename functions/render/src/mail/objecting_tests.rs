@@ -2,6 +2,7 @@
 
 use ebb_api::finished::Finished;
 use ebb_engine::sweep::{Sweep, SweepRequest};
+use ebb_model::Instant;
 use serde_json::{Value, json};
 
 use super::{Announced, announce, notification};
@@ -22,7 +23,7 @@ fn event(machine: &str, input: &Value, output: &Value) -> Value {
         output: Some(output.to_string()),
         error: None,
         cause: None,
-        started_at: 1,
+        started_at: Instant::from_millis(1),
     };
     json!(notification(&finished, "ebb").unwrap().detail)
 }
@@ -46,7 +47,8 @@ fn notice(mut request: Value, stacks: usize) -> Value {
     (request["name"], request["confirm"]) = ("n".into(), "n".into());
     request["select"] = json!({"olderThan": "3d"});
     request["accountIds"] = json!([HUB, SPOKE]);
-    let sweep = Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), &execution("sweep"), 0, "cdkd").unwrap();
+    let sweep =
+        Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), &execution("sweep"), Instant::EPOCH, "cdkd").unwrap();
     let mut all = Vec::new();
     for (location, account) in [HUB, SPOKE].into_iter().enumerate() {
         for n in 0..stacks {
@@ -56,7 +58,7 @@ fn notice(mut request: Value, stacks: usize) -> Value {
             all.push(Announced { account: account.into(), location: Some(location), earlier: None, chosen });
         }
     }
-    announce(usize::MAX, &sweep, &Ebb::from_execution(&sweep.execution, None), 1, &all)
+    announce(usize::MAX, &sweep, &Ebb::from_execution(&sweep.execution, None), Instant::from_millis(1), &all)
 }
 
 #[test]

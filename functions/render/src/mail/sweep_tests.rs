@@ -2,13 +2,13 @@
 
 use ebb_api::finished::Finished;
 use ebb_engine::sweep::{Sweep, SweepRequest};
-use ebb_model::Millis;
+use ebb_model::Instant;
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
 use super::*;
 
 const EXECUTION: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:tonight";
-const DAY: Millis = 86_400_000;
 
 fn input() -> String {
     json!({"name": "old", "confirm": "old", "select": {"names": ["Pr-*"]}}).to_string()
@@ -23,7 +23,7 @@ fn sent(output: &Value) -> Notification {
         output: Some(output.to_string()),
         error: None,
         cause: Some(output.to_string()),
-        started_at: 0,
+        started_at: Instant::EPOCH,
     };
     notification(&finished, "ebb").unwrap()
 }
@@ -92,13 +92,13 @@ fn the_subject_counts_only_the_deletes_of_the_sweep_itself() {
 
 #[test]
 fn the_subject_of_a_second_notice_has_the_earlier_date() {
-    let sweep = Sweep::begin(SweepRequest::parse(&input()).unwrap(), EXECUTION, 0, "cdkd").unwrap();
+    let sweep = Sweep::begin(SweepRequest::parse(&input()).unwrap(), EXECUTION, Instant::EPOCH, "cdkd").unwrap();
     let chosen = json!({"stack": "Pr-1", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {},
         "forecast": {"resources": 1, "waves": 1, "seconds": 1}});
     for (times, date) in [
         ([None, None], "Sat, 3 Jan 1970 at 00:00 UTC"),
-        ([Some(DAY), Some(DAY)], "Fri, 2 Jan 1970 at 00:00 UTC"),
-        ([None, Some(DAY)], "Fri, 2 Jan 1970 at 00:00 UTC or later"),
+        ([Some(Instant::EPOCH + days(1)), Some(Instant::EPOCH + days(1))], "Fri, 2 Jan 1970 at 00:00 UTC"),
+        ([None, Some(Instant::EPOCH + days(1))], "Fri, 2 Jan 1970 at 00:00 UTC or later"),
     ] {
         let stacks = times.map(|earlier| Announced {
             account: "123456789012".into(),
@@ -106,7 +106,7 @@ fn the_subject_of_a_second_notice_has_the_earlier_date() {
             earlier,
             chosen: serde_json::from_value(chosen.clone()).unwrap(),
         });
-        let notice = announce(usize::MAX, &sweep, &Ebb::from_execution(EXECUTION, None), 2 * DAY, &stacks);
+        let notice = announce(usize::MAX, &sweep, &Ebb::from_execution(EXECUTION, None), Instant::EPOCH + days(2), &stacks);
         assert_eq!(notice["subject"], format!("ebb: 2 stacks will be deleted on {date} (sweep old)"));
     }
 }

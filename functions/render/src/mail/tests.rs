@@ -1,7 +1,7 @@
 use ebb_api::finished::Finished;
 use ebb_engine::sweep::select::Chosen;
 use ebb_engine::sweep::{Sweep, SweepRequest};
-use ebb_model::{Millis, run_id};
+use ebb_model::{Instant, run_id};
 use serde_json::{Value, json};
 
 use super::*;
@@ -20,7 +20,7 @@ fn finished(machine: &str, status: &str, input: Value) -> Finished {
         output: None,
         error: None,
         cause: None,
-        started_at: 1_786_786_212_123,
+        started_at: Instant::from_millis(1_786_786_212_123),
     }
 }
 
@@ -200,11 +200,11 @@ fn a_crash_is_reported_with_its_name_and_the_log_groups() {
 #[test]
 fn a_stopped_execution_is_reported_with_what_happens_now() {
     let run = finished("teardown", "ABORTED", request());
-    assert_eq!(detail(&run)["runId"], run_id(TEARDOWN, 1_786_786_212_123));
+    assert_eq!(detail(&run)["runId"], run_id(TEARDOWN, Instant::from_millis(1_786_786_212_123)));
     assert!(notify(&run).text.contains("The execution was stopped; it starts no more deletes."));
     let crash = json!({"result": "Error", "message": "internal error", "crash": {"Error": "States.Timeout"}});
     let crashed = Finished { cause: Some(crash.to_string()), ..finished("sweep", "FAILED", json!({"name": "old"})) };
-    let id = run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x", 1_786_786_212_123);
+    let id = run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x", Instant::from_millis(1_786_786_212_123));
     assert_eq!(detail(&crashed)["sweepId"], id, "a crash does not name its sweep");
     let sweep = finished("sweep", "TIMED_OUT", json!({"name": "old"}));
     assert_eq!((detail(&sweep)["sweepId"].as_str(), notify(&sweep).subject.as_str()), (Some(&*id), "ebb: sweep old: stopped"));
@@ -341,7 +341,13 @@ fn a_notification_does_not_repeat_invalid_input() {
 fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     let request = json!({"noticeHours": 24, "request": {"name": "old", "confirm": "old", "select": {"names": ["*"]}}});
     let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x";
-    let sweep = Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), execution, 1_797_514_260_000, "cdkd").unwrap();
+    let sweep = Sweep::begin(
+        SweepRequest::parse(&request.to_string()).unwrap(),
+        execution,
+        Instant::from_millis(1_797_514_260_000),
+        "cdkd",
+    )
+    .unwrap();
     let until = sweep.notice_until.unwrap();
     let chosen = |stack: String| {
         let row = json!({"stack": stack, "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {},
@@ -421,7 +427,13 @@ fn a_notice_has_the_lost_data_and_one_keep_for_the_stacks_of_a_region_that_use_e
     let request =
         json!({"noticeHours": 24, "request": {"name": "old", "confirm": "old", "select": {"names": ["*"]}, "deleteLogs": true}});
     let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:x";
-    let sweep = Sweep::begin(SweepRequest::parse(&request.to_string()).unwrap(), execution, 1_797_514_260_000, "cdkd").unwrap();
+    let sweep = Sweep::begin(
+        SweepRequest::parse(&request.to_string()).unwrap(),
+        execution,
+        Instant::from_millis(1_797_514_260_000),
+        "cdkd",
+    )
+    .unwrap();
     let chosen = |stack: &str, region: &str, after: &[usize], losses: &[&str]| {
         let row = json!({"stack": stack, "region": region, "group": 0, "level": 0, "after": after, "written": {}, "owner": "jo",
             "losses": losses, "forecast": {"resources": 1, "waves": 1, "seconds": 1}});
@@ -524,12 +536,12 @@ fn an_event_keeps_the_words_that_its_mail_shortens() {
 }
 
 /// The announcement of a sweep that waits `until` then. `stacks` are the chosen ones, with their accounts.
-pub(super) fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+pub(super) fn announcement(sweep: &Sweep, app: &str, until: Instant, stacks: &[(String, Chosen)]) -> Value {
     announcement_within(usize::MAX, sweep, app, until, stacks)
 }
 
 /// The same in at most `bytes` of JSON.
-fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Instant, stacks: &[(String, Chosen)]) -> Value {
     let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, earlier: None, chosen };
     let ebb = Ebb { name: app.to_owned(), ..Ebb::from_execution(&sweep.execution, None) };
     announce(bytes, sweep, &ebb, until, &Vec::from_iter(stacks.iter().cloned().map(announced)))

@@ -20,7 +20,7 @@ pub fn marker(about: &str) -> String {
 /// runs.
 pub fn body(marker: &str, row: &Row, earlier: Option<&str>) -> String {
     let closed_at = row.answer.as_ref().and_then(|(pull, _)| pull.state.closed_at());
-    let close = format!("<!-- closed {} -->", closed_at.unwrap_or(0));
+    let close = format!("<!-- closed {} -->", closed_at.unwrap_or_default().as_millis());
     let mut deleted = Vec::new();
     if let Some(earlier) = earlier.filter(|earlier| closed_at.is_some() && earlier.contains(&close)) {
         let list = earlier.lines().skip_while(|line| *line != DELETED).skip(2).take_while(|line| line.starts_with("- "));

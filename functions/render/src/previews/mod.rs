@@ -10,7 +10,7 @@ mod tests;
 mod verdict;
 
 use ebb_api::query::Place;
-use ebb_model::{Millis, StackRef, text};
+use ebb_model::{Instant, StackRef, text};
 pub use ends::remainder_in_words;
 pub use row::Row;
 pub use swept::Swept;
@@ -51,6 +51,6 @@ pub fn stack_in_words(stack: &StackRef) -> String {
 }
 
 /// `Sat, 9 Jan 2027 at 09:00 UTC`. Comments and mails are read later, so "tomorrow" would become false.
-fn date(at: Millis) -> String {
+fn date(at: Instant) -> String {
     ebb_model::time::words::in_utc(at)
 }

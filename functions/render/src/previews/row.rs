@@ -4,7 +4,7 @@ use ebb_api::previews::Need;
 use ebb_engine::previews::Preview;
 use ebb_engine::previews::progress::Deleted;
 use ebb_model::pull_request::{PullRequest, PullState};
-use ebb_model::{Millis, StackRef};
+use ebb_model::{Instant, StackRef};
 use serde_json::{Value, json};
 
 use super::{Verdict, stack_in_words};
@@ -13,12 +13,12 @@ use super::{Verdict, stack_in_words};
 pub struct Row {
     pub verdict: Verdict,
     /// GitHub's last answer, and when the command asked for it.
-    pub answer: Option<(PullRequest, Millis)>,
+    pub answer: Option<(PullRequest, Instant)>,
     /// The stacks that the preview had when it was judged.
     pub stacks: Vec<StackRef>,
     /// What is left of it.
     pub left: Preview,
-    pub grace_until: Option<Millis>,
+    pub grace_until: Option<Instant>,
     pub deleted: Vec<Deleted>,
     /// The ARN of its first sweep.
     pub execution: Option<String>,

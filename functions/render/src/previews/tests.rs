@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_api::previews::Need;
 use ebb_engine::leftovers::remains::{Remainder, Standing};
@@ -6,13 +7,13 @@ use ebb_engine::previews::progress::Deleted;
 use ebb_engine::previews::records::Attention;
 use ebb_engine::previews::{ListOfLeftovers, Lock, OpenElsewhere, Preview, PreviewStack, Stay};
 use ebb_engine::sweep::summary::SweepOutput;
-use ebb_model::RunResult;
 use ebb_model::pull_request::{PullRequest, PullState, Repository};
+use ebb_model::{Instant, RunResult};
 use serde_json::json;
 
 use super::*;
 
-const T: Millis = 1_799_485_200_000;
+const T: Instant = Instant::from_millis(1_799_485_200_000);
 
 fn words(is_close: bool) -> Words {
     Words { ebb: Ebb { name: "ebb".to_owned(), ..Ebb::default() }, place: Place::default(), is_close, is_plan: false }
@@ -49,10 +50,15 @@ fn with_remains(standings: &[Standing]) -> Preview {
     Preview { leftovers: vec![list], ..preview(&[]) }
 }
 
-fn row(verdict: Verdict, left: Preview, deleted: Vec<Deleted>, closed_at: Millis) -> Row {
+fn row(verdict: Verdict, left: Preview, deleted: Vec<Deleted>, closed_at: Instant) -> Row {
     let repository = Repository { id: 1, name: "acme/shop".to_owned() };
-    let pull =
-        PullRequest { number: 42, repository, opened_at: 0, state: PullState::Merged { at: closed_at }, is_labelled: false };
+    let pull = PullRequest {
+        number: 42,
+        repository,
+        opened_at: Instant::EPOCH,
+        state: PullState::Merged { at: closed_at },
+        is_labelled: false,
+    };
     Row {
         verdict,
         answer: Some((pull, T)),
@@ -171,7 +177,7 @@ fn the_comment_keeps_what_earlier_runs_have_deleted_since_the_same_close() {
         "{second}"
     );
     assert_eq!(comment("Shop-pr-42-Data", T, Some(&second)), second);
-    assert!(!comment("Shop-pr-42-Data", T + 1, Some(&first)).contains("Api"));
+    assert!(!comment("Shop-pr-42-Data", T + Duration::from_millis(1), Some(&first)).contains("Api"));
 }
 
 #[test]

@@ -11,13 +11,15 @@ pub mod sweep;
 mod timeline;
 pub mod unprotected;
 
+use std::time::Duration;
+
 use ebb_engine::RunRecord;
 use ebb_engine::outcome::NextInput;
 use ebb_engine::plan::EffectGroup;
 use ebb_engine::stack_order::other_stacks::OtherStacks;
 use ebb_engine::stored::record::Counts;
 use ebb_model::aws::Defaults;
-use ebb_model::{Millis, Options, Refusal, RunResult, text};
+use ebb_model::{Instant, Options, Refusal, RunResult, text};
 pub use leftovers::Leftover;
 use output::{end_of, whole_output};
 pub(crate) use resource::ResourceReport;
@@ -56,11 +58,12 @@ pub struct Report {
     pub run: RunInfo,
     /// When the first step was planned.
     #[serde(serialize_with = "iso")]
-    pub started_at: Millis,
+    pub started_at: Instant,
     #[serde(serialize_with = "iso")]
-    pub ended_at: Millis,
+    pub ended_at: Instant,
     /// How long that took, in milliseconds.
-    pub duration_ms: u64,
+    #[serde(rename = "durationMs", with = "ebb_model::time::in_millis")]
+    pub duration: Duration,
     pub waves: u64,
     pub segments: u32,
     /// What a dry run foresees, or the final snapshots and backups that a teardown has left.
@@ -166,7 +169,7 @@ impl Report {
             },
             started_at: record.started_at,
             ended_at,
-            duration_ms: ended_at.saturating_sub(record.started_at),
+            duration: ended_at - record.started_at,
             waves: record.wave,
             segments: record.segment,
             effects: output.effects,
@@ -190,7 +193,7 @@ impl Report {
     }
 }
 
-fn iso<S: Serializer>(at: &Millis, serializer: S) -> Result<S::Ok, S::Error> {
+fn iso<S: Serializer>(at: &Instant, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&text::iso(*at))
 }
 

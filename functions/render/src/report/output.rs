@@ -7,7 +7,7 @@ use ebb_engine::{ReportFiles, ResourceRecord, RunOutput, RunRecord, Status, plan
 use ebb_model::request::label::{Named, ShortNames, is_leftover};
 use ebb_model::request::saving::Saving;
 use ebb_model::text::fit::{List, fit, limit, shorten_longest};
-use ebb_model::{Code, Millis, Refusal, Run, RunError, RunResult, text};
+use ebb_model::{Code, Instant, Refusal, Run, RunError, RunResult, text};
 use serde_json::json;
 
 use crate::advice::after_run::RunAdvice;
@@ -193,7 +193,7 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
 }
 
 /// Returns the run's result, the time of its end, and its message. A run that has not ended counts as an `Error`.
-pub fn end_of(record: &RunRecord) -> (RunResult, Millis, &str) {
+pub fn end_of(record: &RunRecord) -> (RunResult, Instant, &str) {
     let Some(ended) = &record.ended else { return (RunResult::Error, record.at, RunResult::Error.meaning()) };
     (ended.result, ended.at, ended.message.as_deref().unwrap_or(ended.result.meaning()))
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::iter::successors;
+use std::time::Duration;
 
 use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
@@ -33,13 +34,13 @@ pub(super) fn page(report: &Report) -> String {
     let problems = problems(report);
     let (badge, tone) = (view.title(), view.outcome.tone());
     let message = match report.result {
-        RunResult::Partial => format!("{}. It took {}", left(report, &problems), duration(report.duration_ms)),
+        RunResult::Partial => format!("{}. It took {}", left(report, &problems), duration(report.duration)),
         // The cards have the causes.
         _ if view.outcome == Outcome::Refused && (view.is_plan || report.refusal == Some(Refusal::Guarded)) => {
             "nothing was changed. These resources stop the teardown".to_owned()
         }
         result if run.dry_run || !result.succeeds() => view.message.clone(),
-        _ => format!("{} It took {}", view.message, duration(report.duration_ms)),
+        _ => format!("{} It took {}", view.message, duration(report.duration)),
     };
     let location = format!("{}, account {} · {}", run.region, run.account, period(report.started_at, report.ended_at));
     let body = html! {
@@ -225,7 +226,7 @@ fn plan(report: &Report) -> Markup {
     html! {
         @if let Some(plan) = &report.plan {
             h2 { "Plan" }
-            p { "The longest chain of deletes takes about " (duration(plan.longest_path_seconds.saturating_mul(1000))) ". A resource waits only for the resources of earlier levels that need it." }
+            p { "The longest chain of deletes takes about " (duration(Duration::from_secs(plan.longest_path_seconds))) ". A resource waits only for the resources of earlier levels that need it." }
             details open[plan.levels.iter().map(Vec::len).sum::<usize>() <= 100] {
                 summary { (count(plan.levels.len(), "level")) }
                 ol { @for level in &plan.levels { li { (level.iter().map(|id| name(id)).collect::<Vec<_>>().join(", ")) } } }
@@ -249,7 +250,7 @@ fn resources(report: &Report) -> Markup {
                                 td { b { (row.name(&report.run.stack)) } (construct_path(row.construct_path.as_deref())) @if !row.physical_id.is_empty() { br; code.soft { (row.physical_id) } } }
                                 td { (row.resource_type) }
                                 td.bad[is_problem(row, report)] { @if is_untouched(row, report) { "not touched" } @else { (outcome(row)) } @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
-                                td.number { @if let Some(ms) = row.duration_ms { (duration(ms)) } }
+                                td.number { @if let Some(took) = row.duration { (duration(took)) } }
                             }
                         }
                     }

@@ -1,7 +1,9 @@
 //! One resource of a report.
 
+use std::time::Duration;
+
 use ebb_engine::{ResourceRecord, RunRecord, Status};
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 use serde::{Serialize, Serializer};
 
 use crate::report::reason::{advice, name_in, reason};
@@ -29,18 +31,19 @@ pub struct ResourceReport {
     /// The last resource that it had to wait for. For a blocked resource, the one that is the cause.
     pub waited_for: Option<String>,
     #[serde(serialize_with = "iso")]
-    pub started_at: Option<Millis>,
+    pub started_at: Option<Instant>,
     #[serde(serialize_with = "iso")]
-    pub ended_at: Option<Millis>,
+    pub ended_at: Option<Instant>,
     /// The time between the two, in milliseconds.
-    pub duration_ms: Option<u64>,
+    #[serde(rename = "durationMs", with = "ebb_model::time::optional_millis")]
+    pub duration: Option<Duration>,
 }
 
 /// All resources in the order in which their deletes started, then those without a delete by ID.
 pub(super) fn all(record: &RunRecord) -> Vec<ResourceReport> {
     let mut rows: Vec<ResourceReport> = record.resources.iter().map(|(id, row)| one(record, id, row)).collect();
     // The sort is stable, so equal ones stay in the order of their IDs.
-    rows.sort_by_key(|row| row.started_at.unwrap_or(Millis::MAX));
+    rows.sort_by_key(|row| row.started_at.unwrap_or(Instant::MAX));
     rows
 }
 
@@ -65,7 +68,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         }
         _ => None,
     });
-    let time = |at: Millis| Some(at).filter(|at| *at > 0);
+    let time = |at: Instant| Some(at).filter(|at| at.is_set());
     let (started_at, ended_at) =
         (time(row.delete.started_at), if row.status.is_settled() { time(row.delete.ended_at) } else { None });
     ResourceReport {
@@ -81,7 +84,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         waited_for: row.waited_for.as_deref().map(text::display),
         started_at,
         ended_at,
-        duration_ms: started_at.zip(ended_at).map(|(from, to)| to.saturating_sub(from)),
+        duration: started_at.zip(ended_at).map(|(from, to)| to - from),
     }
 }
 
@@ -99,6 +102,6 @@ impl ResourceReport {
     }
 }
 
-fn iso<S: Serializer>(at: &Option<Millis>, serializer: S) -> Result<S::Ok, S::Error> {
+fn iso<S: Serializer>(at: &Option<Instant>, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_str(&at.map(text::iso).unwrap_or_default())
 }

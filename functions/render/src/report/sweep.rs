@@ -1,5 +1,7 @@
 //! The report of a sweep for people: its problems, how each chosen stack ended, and which stacks were not chosen.
 
+use std::time::Duration;
+
 use ebb_api::tone::Tone;
 use ebb_engine::sweep::summary::SweepReport;
 use ebb_model::aws::{Defaults, links};
@@ -89,7 +91,7 @@ fn stacks(view: &ResultView) -> Markup {
                             @if !stack.deleted_data.is_empty() { br; "Deleted data: " (stack.deleted_data.join(", ")) }
                         }
                         td.number { (stack.plan.forecast.resources) }
-                        @if view.is_plan { td.number { (duration(stack.plan.forecast.seconds.saturating_mul(1000))) } }
+                        @if view.is_plan { td.number { (duration(Duration::from_secs(stack.plan.forecast.seconds))) } }
                     }
                 }
             }

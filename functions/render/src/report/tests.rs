@@ -147,8 +147,8 @@ fn the_time_line_shows_which_resources_decided_the_time() {
     let row = |from: u64, to: u64, by: Option<&str>| ResourceRecord {
         waited_for: by.map(str::to_owned),
         delete: DeleteRecord {
-            started_at: started_at + from * 1000,
-            ended_at: started_at + to * 1000,
+            started_at: started_at + Duration::from_secs(from),
+            ended_at: started_at + Duration::from_secs(to),
             ..resource("AWS::SQS::Queue", Status::Deleted).delete
         },
         ..resource("AWS::SQS::Queue", Status::Deleted)
@@ -164,5 +164,5 @@ fn the_time_line_shows_which_resources_decided_the_time() {
     assert!(bars[1].contains("left:0.00%;width:75.00%") && bars[1].contains(">5 min<"), "{}", bars[1]);
     assert!(page.contains("1 more resource took 1.0 s or less"), "{page}");
     assert!(page.contains("<span style=\"left:75.00%\">5:00</span>"), "{page}");
-    assert_eq!(json!(Report::from_record(&record, None).resources[0].duration_ms), json!(60_000));
+    assert_eq!(json!(Report::from_record(&record, None).resources[0])["durationMs"], json!(60_000));
 }

@@ -1,8 +1,9 @@
 //! The time line: when each delete began and ended, and which resources decided how long the run took.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::request::label::short_type;
 use ebb_model::text::count;
 use ebb_model::time::words::duration;
@@ -48,7 +49,7 @@ pub(super) fn timeline(report: &Report) -> Markup {
                 div.axis { @for (mark, left) in scale.marks() { span style=(format!("left:{left:.2}%")) { (mark) } } }
                 @for row in &bars { (bar(row, report, &scale, slowest.contains(row.id.as_str()))) }
             }
-            @if let Some(longest) = hidden.iter().filter_map(|row| row.duration_ms).max() {
+            @if let Some(longest) = hidden.iter().filter_map(|row| row.duration).max() {
                 p.small.soft { (count(hidden.len(), "more resource")) " took " (duration(longest)) " or less. All of them are in the table below." }
             }
         }
@@ -60,7 +61,7 @@ pub(super) fn timeline(report: &Report) -> Markup {
 fn chain(report: &Report) -> Vec<&ResourceReport> {
     let by_id: BTreeMap<&str, &ResourceReport> = report.resources.iter().map(|row| (row.id.as_str(), row)).collect();
     let begun = report.resources.iter().filter(|row| row.started_at.is_some());
-    let mut next = begun.max_by_key(|row| row.ended_at.unwrap_or(Millis::MAX));
+    let mut next = begun.max_by_key(|row| row.ended_at.unwrap_or(Instant::MAX));
     let (mut chain, mut seen) = (Vec::new(), BTreeSet::new());
     while let Some(row) = next.filter(|row| seen.insert(row.id.as_str())) {
         chain.push(row);
@@ -74,16 +75,16 @@ fn chain(report: &Report) -> Vec<&ResourceReport> {
 
 /// Says where the time went: the longest deletes of the chain, in their order.
 fn longest_chain(chain: &[&ResourceReport], stack: &str) -> Markup {
-    let mut times: Vec<u64> = chain.iter().map(|row| row.duration_ms.unwrap_or(u64::MAX)).collect();
+    let mut times: Vec<Duration> = chain.iter().map(|row| row.duration.unwrap_or(Duration::MAX)).collect();
     times.sort_unstable_by(|a, b| b.cmp(a));
-    let least = times.get(MAX_CHAIN - 1).copied().unwrap_or(0);
-    let longest = chain.iter().filter(|row| row.duration_ms.unwrap_or(u64::MAX) >= least).take(MAX_CHAIN);
+    let least = times.get(MAX_CHAIN - 1).copied().unwrap_or(Duration::ZERO);
+    let longest = chain.iter().filter(|row| row.duration.unwrap_or(Duration::MAX) >= least).take(MAX_CHAIN);
     html! {
         p {
             "Everything waited for "
             @for (n, row) in longest.enumerate() {
                 @if n > 0 { ", then " }
-                b { (row.name(stack)) } @if let Some(ms) = row.duration_ms { " (" (duration(ms)) ")" }
+                b { (row.name(stack)) } @if let Some(took) = row.duration { " (" (duration(took)) ")" }
             }
             "."
         }
@@ -93,7 +94,7 @@ fn longest_chain(chain: &[&ResourceReport], stack: &str) -> Markup {
 /// Returns the row of one delete in the time line. `slow` marks a delete for which everything waited.
 fn bar(row: &ResourceReport, report: &Report, scale: &Scale, slow: bool) -> Markup {
     let (left, width) = (scale.left(row), scale.width(row));
-    let label = row.duration_ms.map_or_else(|| "not finished".to_owned(), duration);
+    let label = row.duration.map_or_else(|| "not finished".to_owned(), duration);
     // The label is beside the bar if there is room, else inside it.
     let (class, position) = match () {
         () if left + width <= 70.0 => ("", format!("left:{:.2}%", left + width)),
@@ -103,7 +104,7 @@ fn bar(row: &ResourceReport, report: &Report, scale: &Scale, slow: bool) -> Mark
     html! {
         div.time.slow[slow && !row.is_left()].left[row.is_left()] {
             div.name { (row.name(&report.run.stack)) " " span.soft.small { (short_type(&row.resource_type)) } }
-            div.bar style=(format!("background-size:{:.3}% 100%", scale.percent(scale.step * 1000))) {
+            div.bar style=(format!("background-size:{:.3}% 100%", scale.percent(Duration::from_secs(scale.step)))) {
                 i style=(format!("left:{left:.2}%;width:{width:.2}%")) {}
                 span class=(class) style=(position) { (label) }
             }
@@ -113,8 +114,8 @@ fn bar(row: &ResourceReport, report: &Report, scale: &Scale, slow: bool) -> Mark
 
 /// Converts times into percent of the run's duration.
 struct Scale {
-    from: Millis,
-    to: Millis,
+    from: Instant,
+    to: Instant,
     /// Seconds between two marks.
     step: u64,
 }
@@ -126,18 +127,18 @@ impl Scale {
         let running = report.resources.iter().any(|row| row.started_at.is_some() && row.ended_at.is_none());
         let from = report.started_at;
         let last_end = if running { None } else { ends.max() };
-        let to = last_end.unwrap_or(report.ended_at).max(from + 1);
-        let seconds = (to - from) / 1000;
+        let to = last_end.unwrap_or(report.ended_at).max(from + Duration::from_millis(1));
+        let seconds = (to - from).as_secs();
         let step = STEPS.into_iter().find(|step| seconds / step < MAX_MARKS).unwrap_or(seconds.div_ceil(MAX_MARKS));
         Scale { from, to, step }
     }
 
-    fn percent(&self, ms: Millis) -> f64 {
-        100.0 * ms as f64 / (self.to - self.from) as f64
+    fn percent(&self, length: Duration) -> f64 {
+        100.0 * length.as_millis() as f64 / (self.to - self.from).as_millis() as f64
     }
 
     /// The position of a time. For a time outside the run, the nearer end.
-    fn at(&self, time: Millis) -> f64 {
+    fn at(&self, time: Instant) -> f64 {
         self.percent(time.clamp(self.from, self.to) - self.from)
     }
 
@@ -154,7 +155,7 @@ impl Scale {
     /// Returns the label and the position in percent of each mark of the axis: `0:00`, `1:00`, … in minutes and seconds, or in
     /// hours and minutes when the run took that long.
     fn marks(&self) -> Vec<(String, f64)> {
-        let seconds = (self.to - self.from) / 1000;
+        let seconds = (self.to - self.from).as_secs();
         let in_hours = self.step >= 1_800;
         let text = |at: u64| match in_hours {
             true => format!("{}:{:02} h", at / 3_600, at % 3_600 / 60),
@@ -162,7 +163,7 @@ impl Scale {
         };
         (0..=seconds / self.step)
             .map(|n| n * self.step)
-            .map(|at| (text(at), self.percent(at * 1000)))
+            .map(|at| (text(at), self.percent(Duration::from_secs(at))))
             .filter(|(_, left)| *left <= 97.0)
             .collect()
     }

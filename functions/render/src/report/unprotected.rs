@@ -22,15 +22,15 @@ pub fn warnings(record: &RunRecord) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use ebb_engine::stored::record::DeleteRecord;
-    use ebb_model::CallbackContext;
     use ebb_model::provider::progress::Protection;
+    use ebb_model::{CallbackContext, Instant};
     use ebb_testing::records::{record, resource};
 
     use super::*;
 
     #[test]
     fn only_existing_resources_without_their_protection_are_reported() {
-        let removed = Some(Protection::Removed { at: 1, was: "on".into() });
+        let removed = Some(Protection::Removed { at: Instant::from_millis(1), was: "on".into() });
         for (status, protection, reported) in [
             (Status::Failed, removed.clone(), true),
             (Status::InProgress, removed.clone(), true),

@@ -1,5 +1,5 @@
 use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, RecordedData, SavedForRestore, WithData};
-use ebb_model::Request;
+use ebb_model::{Instant, Request};
 use serde_json::json;
 
 use super::*;
@@ -56,7 +56,12 @@ fn script(stacks: &[WaysBack]) -> Option<String> {
 
 fn logs(name: &str, why_it_stays: Option<&str>) -> Vec<OldLogs> {
     let why_it_stays = why_it_stays.map(str::to_owned);
-    vec![OldLogs { what: "log group Logs".into(), name: name.into(), left_at: 1_797_514_260_000, why_it_stays }]
+    vec![OldLogs {
+        what: "log group Logs".into(),
+        name: name.into(),
+        left_at: Instant::from_millis(1_797_514_260_000),
+        why_it_stays,
+    }]
 }
 
 #[test]
@@ -140,7 +145,7 @@ fn the_region_that_was_torn_down_last_is_deployed_first() {
         for_restore: Some(ForRestore { torn_down_at, ..ForRestore::default() }),
         ..without_data("Shop-Web")
     };
-    let script = script(&[at("eu-west-1", 1), at("us-east-1", 2)]).unwrap();
+    let script = script(&[at("eu-west-1", Instant::from_millis(1)), at("us-east-1", Instant::from_millis(2))]).unwrap();
     assert!(script.find("us-east-1 cdkd deploy").unwrap() < script.find("eu-west-1 cdkd deploy").unwrap(), "{script}");
 }
 

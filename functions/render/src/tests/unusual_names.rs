@@ -2,7 +2,7 @@
 
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::id::names::{check_prefix, is_bucket_name, is_role_arn};
-use ebb_model::{ExecutionArn, StackKey, StackRef, is_region, is_stack_name, run_id, text};
+use ebb_model::{ExecutionArn, Instant, StackKey, StackRef, is_region, is_stack_name, run_id, text};
 use proptest::prelude::*;
 
 /// Unusual parts of a key. S3 allows all characters; only a slash ends a part.
@@ -107,7 +107,7 @@ proptest! {
             prop_assert_eq!(text::display(&owner), owner.clone());
             prop_assert_eq!(text::ascii(&owner), owner);
         }
-        let id = run_id(&arn, at);
+        let id = run_id(&arn, Instant::from_millis(at));
         prop_assert!(id.len() <= 40 && id.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'), "{id}");
     }
 

@@ -19,7 +19,7 @@ fn located(region: &str) -> Answer {
 
 fn accounts(answers: impl IntoIterator<Item = Answer>) -> (AwsAccounts, Replay) {
     let replay = Replay::new(answers);
-    let clock = Arc::new(VirtualClock::starting_at(0));
+    let clock = Arc::new(VirtualClock::starting_at(Instant::EPOCH));
     (AwsAccounts::new(Arc::new(Sessions::from_config(replay.config(), clock))), replay)
 }
 

@@ -33,7 +33,7 @@ async fn run(name: &str, region: Option<String>) -> Result<usize, Box<dyn std::e
         None => accounts.find_bucket(at, Some(name), None).await?.region,
     };
     let bucket = accounts.open_bucket(at, name, &region).await?;
-    let outcomes = conformance::checks(&*bucket, &format!("ebb/selftest/{}", clock.now())).await?;
+    let outcomes = conformance::checks(&*bucket, &format!("ebb/selftest/{}", clock.now().as_millis())).await?;
     let failed = outcomes.iter().filter(|(_, outcome)| outcome.is_err()).count();
     for (check, outcome) in &outcomes {
         match outcome {

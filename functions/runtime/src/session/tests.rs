@@ -1,8 +1,11 @@
+use std::time::Duration;
+
+use ebb_model::Instant;
 use ebb_testing::{Answer, Replay, VirtualClock, answer};
 
 use super::*;
 
-const NOW: Millis = 1_786_786_212_000; // 2026-08-15T09:30:12Z
+const NOW: Instant = Instant::from_millis(1_786_786_212_000); // 2026-08-15T09:30:12Z
 const ASSUMED: &str = r#"<AssumeRoleResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleResult><Credentials>
 <AccessKeyId>ASIA1</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
 <Expiration>2026-08-15T10:30:12Z</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>"#;

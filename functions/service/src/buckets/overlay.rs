@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_model::text::digest;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, ListedObject, Listing, Object, Put, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Instant, ListedObject, Listing, Object, Put, Version, When};
 use serde::{Deserialize, Serialize};
 
 /// By key. A deleted object is `None`.
@@ -53,9 +53,10 @@ impl<B: ?Sized> Overlay<B> {
         let mut all: BTreeMap<String, ListedObject> = listed.into_iter().map(|object| (object.key.clone(), object)).collect();
         for (key, object) in under.filter(|(key, _)| is_meant(key)) {
             match object {
-                Some(object) => {
-                    all.insert(key.clone(), ListedObject { key: key.clone(), etag: object.etag.clone(), written_at: 0 })
-                }
+                Some(object) => all.insert(
+                    key.clone(),
+                    ListedObject { key: key.clone(), etag: object.etag.clone(), written_at: Instant::EPOCH },
+                ),
                 None => all.remove(key),
             };
         }

@@ -21,7 +21,7 @@ use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::cdkd::owner::owner_of;
 use ebb_model::request::saving::only_saves;
 use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
-use ebb_model::{Bucket, Execution, ExecutionArn, Millis, Refusal, Request, Result, Run, RunError, RunResult, Scope};
+use ebb_model::{Bucket, Execution, ExecutionArn, Instant, Refusal, Request, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::answers;
 use ebb_runtime::runs::{requested_run, with_region};
 use ebb_store::bucket::retry::retry_transient;
@@ -160,7 +160,7 @@ fn refuse_with(output: &RunOutput, dry_run: bool) -> CheckAnswer {
 
 /// Surveys the run's stack, and returns the answer that lets the run start, or why it is refused. For a dry run, the answer has
 /// the first plan, too, if that could be made.
-async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Millis) -> Result<CheckAnswer> {
+async fn judge(run: &Run, request: &Request, deps: &PlannerDeps, began: Instant) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
     let stored = deps.services.accounts.bucket(run).await?;
     let bucket = retry_transient(clock, || Box::pin(after_plans::bucket(stored.clone(), run, deps))).await?;

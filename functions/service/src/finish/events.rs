@@ -3,7 +3,8 @@
 
 use ebb_engine::{ResourceRecord, RunRecord, Status};
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, Clock, Millis, Scope};
+use ebb_model::time::millis;
+use ebb_model::{Bucket, Clock, Instant, Scope};
 use ebb_render::report::output::end_of;
 use ebb_render::report::reason::{aws_code, reason};
 use ebb_store::cdkd::event_log::{purge_events, write_run, write_stream};
@@ -67,7 +68,7 @@ pub(crate) fn run_events(record: &RunRecord) -> RunEvents {
     let result = if run_result.succeeds() { EventResult::Succeeded } else { EventResult::Failed };
     let rows: Vec<(&str, &ResourceRecord)> = record.in_stack(&key.stack).collect();
 
-    let mut dated: Vec<(Millis, Event)> = rows.iter().flat_map(|(id, row)| row_events(record, id, row)).collect();
+    let mut dated: Vec<(Instant, Event)> = rows.iter().flat_map(|(id, row)| row_events(record, id, row)).collect();
     // The sort is stable, so the start of a delete stays before its end.
     dated.sort_by_key(|(at, _)| *at);
     let mut events = vec![Event::run_started(record.started_at, &key)];
@@ -77,13 +78,13 @@ pub(crate) fn run_events(record: &RunRecord) -> RunEvents {
     let (deleted, skipped) = (count(&[Status::Deleted]), count(&[Status::Skipped]));
     let counts = Counts { deleted, skipped, failed: count(&[Status::Failed, Status::Blocked]), ..Counts::default() };
     let error = (!run_result.succeeds()).then(|| EventError::new(run_result.name(), message, None));
-    let took = finished_at.saturating_sub(record.started_at);
-    events.push(Event::run_finished(finished_at, &key.stack, result, counts, error).took(took));
+    let took = finished_at - record.started_at;
+    events.push(Event::run_finished(finished_at, &key.stack, result, counts, error).took(millis(took)));
     RunEvents { run_id: record.run.run_id.clone(), started_at: record.started_at, finished_at, result, events }
 }
 
 /// The start and the end of a resource's delete, if there were any.
-fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis, Event)> {
+fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Instant, Event)> {
     let stack = &record.run.stack;
     let event = |at, kind| {
         let event = Event::resource(at, kind, stack, id, &row.resource_type);
@@ -99,8 +100,8 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
         Status::Failed | Status::Blocked => EventType::ResourceFailed,
         Status::Waiting | Status::InFlight | Status::InProgress => return events,
     };
-    let at = row.delete.ended_at.max(began.unwrap_or(0));
-    let mut ended = event(at, kind).took(began.map_or(0, |began| at - began));
+    let at = row.delete.ended_at.max(began.unwrap_or(Instant::EPOCH));
+    let mut ended = event(at, kind).took(began.map_or(0, |began| millis(at - began)));
     let (code, message) = reason(row);
     let (code, reason) = (code.unwrap_or("Failed"), message.unwrap_or_default());
     match row.status {
@@ -113,12 +114,12 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
 }
 
 /// When the delete of a resource started. For a nested stack, when the first delete of its resources started.
-fn began(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Millis> {
+fn began(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Instant> {
     let child = nesting::nested_name(&record.run.stack, id);
     let below = record.resources.range(child.clone()..).take_while(|(id, _)| id.starts_with(&child));
     let within = below.filter(|(id, _)| nesting::id_within(id, &child).is_some());
-    let first = within.map(|(_, row)| row.delete.started_at).filter(|at| *at > 0).min();
-    first.or(Some(row.delete.started_at)).filter(|at| *at > 0)
+    let first = within.map(|(_, row)| row.delete.started_at).filter(|at| at.is_set()).min();
+    first.or(Some(row.delete.started_at)).filter(|at| at.is_set())
 }
 
 #[cfg(test)]
@@ -147,7 +148,7 @@ mod tests {
     fn a_delete_that_has_not_ended_has_a_start_event_only() {
         let mut record = partial();
         let row = record.resources.get_mut("S/Queue").unwrap();
-        (row.status, row.delete.ended_at) = (Status::InFlight, 0);
+        (row.status, row.delete.ended_at) = (Status::InFlight, Instant::EPOCH);
         let all = lines(&record);
         let event_types: Vec<&Value> = all.iter().filter(|e| e["logicalId"] == "Queue").map(|e| &e["eventType"]).collect();
         assert_eq!(event_types, ["RESOURCE_STARTED"]);

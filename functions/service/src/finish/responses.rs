@@ -11,7 +11,7 @@ use ebb_store::purge;
 /// Deletes the answers of all custom resources whose delete this run has started, and their old versions. Returns warnings.
 pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
     let mut warnings = remove_signals(bucket, record).await;
-    let is_called = |row: &ResourceRecord| row.delete.started_at > 0 && is_custom_resource(&row.resource_type);
+    let is_called = |row: &ResourceRecord| row.delete.started_at.is_set() && is_custom_resource(&row.resource_type);
     for (id, _) in record.resources.iter().filter(|(_, row)| is_called(row)) {
         let ResourceId { stack, logical_id } = ResourceId::parse(id).unwrap_or(ResourceId::new(id, ""));
         for key in response_keys(&record.run, stack, logical_id) {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use ebb_api::payload::FinalizerRequest;
 use ebb_engine::lock::{Identity, LockBody};
 use ebb_engine::{RunRecord, migrate};
-use ebb_model::{BucketError, BucketErrorKind, Clock, Execution, Millis, Run, When};
+use ebb_model::{BucketError, BucketErrorKind, Clock, Execution, Run, When};
 use ebb_runtime::Failure;
 use ebb_testing::records::T;
 pub(crate) use ebb_testing::run;
@@ -17,7 +17,7 @@ use serde_json::Value;
 use crate::deps::FinalizerDeps;
 
 pub(crate) fn foreign_lock() -> String {
-    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, T * 2)
+    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, 2 * T.as_millis())
 }
 
 /// Denies calls, and stops answering after a number of them.
@@ -126,8 +126,8 @@ impl Fixture {
         self.deps.services.clock.as_ref()
     }
 
-    pub(crate) async fn wait(&self, millis: Millis) {
-        self.clock().sleep(Duration::from_millis(millis)).await;
+    pub(crate) async fn wait(&self, millis: Duration) {
+        self.clock().sleep(millis).await;
     }
 
     pub(crate) fn put(&self, key: &str, body: &str) {

@@ -14,7 +14,7 @@ use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, Made, PastRun,
 use ebb_model::cdkd::identity::identities;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
-use ebb_model::{Caution, Millis, Result, StateDoc, root_of};
+use ebb_model::{Caution, Instant, Result, StateDoc, root_of};
 use ebb_store::cdkd::stack_history::{Events, Versions, sent_creates};
 use ebb_store::leftovers::still_left::recorded_among;
 use ebb_store::record::reconcile::Files;
@@ -138,7 +138,7 @@ pub(super) async fn find(
                 nodes,
                 &file.key.stack,
                 &file.doc,
-                file.deployed_at.unwrap_or(Millis::MAX),
+                file.deployed_at.unwrap_or(Instant::MAX),
                 &events.runs,
             ));
         }

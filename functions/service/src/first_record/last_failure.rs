@@ -55,7 +55,7 @@ impl FailedRuns {
     fn warning(&self, id: &str, planned: &ResourceRecord) -> Option<String> {
         let has_failed = |row: &&ResourceRecord| {
             // A guard or a blocked resource gets no call, and the plan finds those itself.
-            let was_tried = row.delete.started_at > 0 && matches!(row.status, Status::Failed | Status::Skipped);
+            let was_tried = row.delete.started_at.is_set() && matches!(row.status, Status::Failed | Status::Skipped);
             was_tried && row.resource_type == planned.resource_type && row.physical_id == planned.physical_id
         };
         let (record, row) = self.0.iter().find_map(|record| Some((record, record.resources.get(id).filter(has_failed)?)))?;

@@ -26,7 +26,7 @@ use ebb_engine::sweep::last_deployment::last_deployment;
 use ebb_engine::waves::note_added_resources;
 use ebb_engine::{Graph, RunRecord, Status, waves};
 use ebb_model::cdkd::state::UnknownInStates;
-use ebb_model::{Caution, Code, Result, RunError, RunResult, Scope};
+use ebb_model::{Caution, Code, Instant, Result, RunError, RunResult, Scope};
 use ebb_store::record::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Life};
@@ -181,7 +181,7 @@ fn begin_with_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -
     let states = survey.files.values().map(|file| &file.doc);
     let unknown = UnknownInStates::find(states.chain(survey.lives.with_accepted_schemas(at.guardrails.schemas)));
     let root = if at.run.dry_run { survey.files.get(&at.run.stack) } else { None };
-    let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
+    let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(Instant::EPOCH));
     let is_without_state = survey.files.get(&at.run.stack).is_some_and(|file| file.is_of_journal());
     let mut digests = BTreeMap::new();
     for (stack, file) in survey.files {

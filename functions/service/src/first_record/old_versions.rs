@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
-use ebb_model::{Clock, Millis, Refusal, Result};
+use ebb_model::{Clock, Instant, Refusal, Result};
 
 /// From the start of the invocation. The rest of the minute is for the version that is being parsed, and for the record.
-const LONGEST: Millis = 45_000;
+const LONGEST: Duration = Duration::from_secs(45);
 /// If fewer bytes take that long, S3 is slow. That passes, and Step Functions tries again.
 const MANY_BYTES: u64 = 16 << 20;
 
@@ -14,18 +14,18 @@ const MANY_BYTES: u64 = 16 << 20;
 /// the old versions that `planning` reads. It may read them twice, and must not write the run record.
 pub(crate) async fn in_time<T>(
     bytes: u64,
-    invoked_at: Millis,
+    invoked_at: Instant,
     clock: &dyn Clock,
     planning: impl Future<Output = Result<T>>,
 ) -> Result<T> {
-    let left = Duration::from_millis((invoked_at + LONGEST).saturating_sub(clock.now()));
+    let left = invoked_at + LONGEST - clock.now();
     tokio::select! {
         biased;
         planned = Box::pin(planning) => planned,
         () = clock.sleep(left), if bytes >= MANY_BYTES => Err(Refusal::TooLarge.because(format!(
             "Ebb could not read the state and its old versions within {} seconds. Start again. If that does not help, raise the \
              parameter FunctionMemory, which gives Ebb's functions more processor time, too",
-            LONGEST / 1000
+            LONGEST.as_secs()
         ))),
     }
 }
@@ -37,12 +37,12 @@ mod tests {
     use super::*;
 
     async fn read(bytes: u64, survey_seconds: u64, seconds: u64) -> Result<()> {
-        let clock = VirtualClock::starting_at(survey_seconds * 1000);
+        let clock = VirtualClock::starting_at(Instant::from_secs(survey_seconds));
         let reading = async {
             clock.sleep(Duration::from_secs(seconds)).await;
             Ok(())
         };
-        in_time(bytes, 0, &clock, reading).await
+        in_time(bytes, Instant::EPOCH, &clock, reading).await
     }
 
     #[tokio::test(start_paused = true)]

@@ -16,7 +16,7 @@ use async_trait::async_trait;
 use ebb_engine::Guardrails;
 use ebb_engine::sweep::{Location, Selection, Sweep};
 use ebb_model::aws::Services;
-use ebb_model::{Clock, Millis, Result};
+use ebb_model::{Clock, Instant, Result};
 use ebb_store::{StateIndex, at_once};
 
 pub use self::backlog::Backlog;
@@ -65,9 +65,9 @@ impl Forecaster<'_> {
     }
 
     /// Returns the planner's dependencies with a clock that shows `time`, or the present if that time is over.
-    pub(crate) fn deps_at(&self, time: Millis) -> PlannerDeps {
+    pub(crate) fn deps_at(&self, time: Instant) -> PlannerDeps {
         let clock = self.services.clock.clone();
-        let ahead = Ahead { by: time.saturating_sub(clock.now()), clock };
+        let ahead = Ahead { by: time - clock.now(), clock };
         let services = Services { clock: Arc::new(ahead), ..self.services.clone() };
         PlannerDeps { index: self.index.clone(), ..PlannerDeps::new(services, self.guardrails.clone()) }
     }
@@ -79,7 +79,7 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &PlannerDeps
         let found = find(sweep, location, deps).await?;
         let bucket = open(deps, sweep, location, &found).await?;
         let choice = Box::pin(examine(sweep, n, &found, &*bucket, Purpose::Preview, deps));
-        super::sweep::leftovers::in_time(sweep, 0, choice).await.map(|examined| examined.selection)
+        super::sweep::leftovers::in_time(sweep, Duration::ZERO, choice).await.map(|examined| examined.selection)
     };
     let selection = match selection.await {
         Err(run_error) if sweep.has_nothing_to_do(location, &run_error) => Ok(Selection::default()),
@@ -91,12 +91,12 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &PlannerDeps
 /// With it, a keep that expires before the start protects nothing.
 struct Ahead {
     clock: Arc<dyn Clock>,
-    by: Millis,
+    by: Duration,
 }
 
 #[async_trait]
 impl Clock for Ahead {
-    fn now(&self) -> Millis {
+    fn now(&self) -> Instant {
         self.clock.now() + self.by
     }
 

@@ -2,12 +2,13 @@
 //! can start every minute, and a stack can be due in a year.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::select::pick;
 use ebb_engine::sweep::{Location, Select, Sweep, Tree};
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::{Bucket, Millis, Result, Scope, StackRef};
+use ebb_model::{Bucket, Instant, Result, Scope, StackRef};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::index::trees_of;
 use ebb_store::leftovers::adoptable;
@@ -21,9 +22,9 @@ use crate::sweep::run_of;
 #[derive(Clone, Debug)]
 pub struct Due {
     pub subject: Subject,
-    pub at: Millis,
+    pub at: Instant,
     /// For a stack: the time from which the sweep counts its age.
-    pub last_push_at: Option<Millis>,
+    pub last_push_at: Option<Instant>,
 }
 
 impl Rehearsal<'_> {
@@ -41,7 +42,7 @@ impl Rehearsal<'_> {
     }
 
     /// When the keeps expire.
-    pub async fn ends_of_keeps(&self) -> Result<BTreeSet<Millis>> {
+    pub async fn ends_of_keeps(&self) -> Result<BTreeSet<Instant>> {
         let keys = keys_under(&self.bucket, &kept_folder(self.prefix)).await?;
         let reads: Vec<_> = keys.iter().map(|key| self.bucket.get(key)).collect();
         Ok(try_at_once(reads).await?.iter().flatten().filter_map(|object| Some(Kept::parse(&object.body)?.until)).collect())
@@ -56,7 +57,9 @@ impl Rehearsal<'_> {
         let mut trees = trees_of(states, select.due_tag.as_deref(), self.guardrails.schemas);
         if let Some(found) = &location.bucket_location {
             let place = run_of(sweep, location, found, "", "");
-            PushReader { at: self.deps(0).neighbourhood(&self.bucket, &place), select, files }.note_all(&mut trees).await?;
+            PushReader { at: self.deps(Instant::EPOCH).neighbourhood(&self.bucket, &place), select, files }
+                .note_all(&mut trees)
+                .await?;
         }
         Ok(trees)
     }
@@ -69,7 +72,7 @@ impl Rehearsal<'_> {
         let by_name = Select { stacks, names, exclude, regions, ..Select::default() };
         let mut conditions = Select { stacks: Vec::new(), names: Vec::new(), exclude: Vec::new(), ..select.clone() };
         let (mut dues, mut files) = (Vec::new(), Vec::new());
-        for n in pick(&trees, &by_name, Millis::MAX).0 {
+        for n in pick(&trees, &by_name, Instant::MAX).0 {
             if select.is_of_exact_names() {
                 conditions.stacks = vec![trees[n].stack.clone()];
             }
@@ -89,7 +92,7 @@ impl Rehearsal<'_> {
         let lists = self.index.leftovers.all(&self.bucket, self.prefix).await?;
         let stacks: Vec<&StackRef> = lists.iter().map(|stack_list| &stack_list.stack).collect();
         let stacks: BTreeSet<&StackRef> = named(select, &stacks).into_iter().collect();
-        let age = select.older_than.unwrap_or(0).saturating_mul(1000);
+        let age = Duration::from_secs(select.older_than.unwrap_or(0));
         let reads: Vec<_> = lists
             .iter()
             .filter(|stack_list| stacks.contains(&stack_list.stack))
@@ -101,7 +104,7 @@ impl Rehearsal<'_> {
     /// Returns, for each entry of the list, the times at which it may become older than `age`. An unreadable list has none. An
     /// age counts from the teardown, from the end of a use, from a failed push, and from the day on which cdkd retained the
     /// resource again.
-    async fn dues_of_list(&self, stack_list: &leftovers::StackList, age: Millis) -> Result<Vec<Due>> {
+    async fn dues_of_list(&self, stack_list: &leftovers::StackList, age: Duration) -> Result<Vec<Due>> {
         let (Ok(list), mut dues) = (&stack_list.list, Vec::new()) else { return Ok(Vec::new()) };
         for entry in &list.entries {
             let file =
@@ -109,7 +112,7 @@ impl Rehearsal<'_> {
             let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
             for since in [Some(entry.left_at), Some(entry.last_wanted()), retained_at].into_iter().flatten() {
                 let subject = Subject { stack: stack_list.stack.clone(), entry: Some(entry.key()) };
-                dues.push(Due { subject, at: since.saturating_add(age).saturating_add(1), last_push_at: None });
+                dues.push(Due { subject, at: since + age + Duration::from_millis(1), last_push_at: None });
             }
         }
         Ok(dues)
@@ -118,15 +121,15 @@ impl Rehearsal<'_> {
 
 /// The time from which the sweep's conditions always give the same answer for the stack. `None` if they leave it out for good
 /// already. It searches by asking the conditions, so a new one needs nothing here.
-fn last_change(tree: &Tree, conditions: &Select, from: Millis) -> Option<Millis> {
-    let unmet = |now: Millis| pick(std::slice::from_ref(tree), conditions, now).1;
-    let in_the_end = unmet(Millis::MAX);
+fn last_change(tree: &Tree, conditions: &Select, from: Instant) -> Option<Instant> {
+    let unmet = |now: Instant| pick(std::slice::from_ref(tree), conditions, now).1;
+    let in_the_end = unmet(Instant::MAX);
     if unmet(from) == in_the_end {
         return in_the_end.is_empty().then_some(from);
     }
-    let (mut before, mut after) = (from, Millis::MAX);
-    while after - before > 1 {
-        let middle = before.midpoint(after);
+    let (mut before, mut after) = (from, Instant::MAX);
+    while after - before > Duration::from_millis(1) {
+        let middle = before + (after - before) / 2;
         if unmet(middle) == in_the_end { after = middle } else { before = middle }
     }
     Some(after)

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::sweep::{Chosen, Select, Sweep, Tree};
-use ebb_model::{Bucket, Millis, Refusal, Run, StackRef};
+use ebb_model::{Bucket, Instant, Refusal, Run, StackRef};
 use ebb_store::cdkd::stack_history::RunFiles;
 
 use super::Forecaster;
@@ -22,7 +22,7 @@ pub struct StacksNow<'a> {
 impl Forecaster<'_> {
     /// The stacks, each with the pushes that count for its age. It lacks the pushes that Ebb cannot read.
     pub async fn with_pushes(&self, now: &StacksNow<'_>, select: &Select) -> Vec<Tree> {
-        let deps = self.deps_at(0);
+        let deps = self.deps_at(Instant::EPOCH);
         let pushes = PushReader { at: deps.neighbourhood(now.bucket, now.place), select, files: now.files };
         let mut trees = now.trees.to_vec();
         // If the search for the users fails, each stack still has its own push.
@@ -37,7 +37,7 @@ impl Forecaster<'_> {
         now: &StacksNow<'_>,
         select: &Select,
         chosen: &[Chosen],
-        chosen_at: Millis,
+        chosen_at: Instant,
     ) -> BTreeSet<StackRef> {
         let mut asked = select.matching(now.trees);
         asked.retain(|&n| {
@@ -46,7 +46,7 @@ impl Forecaster<'_> {
             let is_here = select.regions.is_empty() || select.regions.contains(region);
             is_here && chosen.iter().any(|one| one.stack == *stack && one.region == *region)
         });
-        let deps = self.deps_at(0);
+        let deps = self.deps_at(Instant::EPOCH);
         let pushes = PushReader { at: deps.neighbourhood(now.bucket, now.place), select, files: now.files };
         let mut pushed = BTreeSet::new();
         for (&n, age) in asked.iter().zip(pushes.check_chosen(now.trees, &asked, chosen_at).await) {
@@ -66,7 +66,7 @@ impl Forecaster<'_> {
         select: &Select,
         chosen: &[Chosen],
     ) -> BTreeMap<StackRef, StackRef> {
-        let deps = self.deps_at(sweep.notice_until.unwrap_or(0));
+        let deps = self.deps_at(sweep.notice_until.unwrap_or(Instant::EPOCH));
         let trees = self.with_pushes(now, select).await;
         let (bucket, clock, prefix) = (now.bucket, &*deps.services.clock, &now.place.prefix);
         let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &[] };

@@ -13,7 +13,7 @@ use ebb_engine::sweep::{Location, Select, Selection, Sweep, Tree};
 use ebb_engine::waves::{LeftoverFate, LeftoverFates};
 use ebb_model::aws::Services;
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, ListedObject, Millis, Put, Result, RunError, Scope, StackKey, StackRef, When};
+use ebb_model::{Bucket, Instant, ListedObject, Put, Result, RunError, Scope, StackKey, StackRef, When};
 use ebb_store::{StateIndex, keys_under, leftovers};
 use serde_json::json;
 
@@ -126,7 +126,7 @@ impl<'a> Rehearsal<'a> {
 
     /// Fails if a guardrail refuses every start of the sweep.
     pub fn check(&self, sweep: &Sweep) -> Result<()> {
-        check_sweep(sweep, &self.deps(0))
+        check_sweep(sweep, &self.deps(Instant::EPOCH))
     }
 
     /// The sweep's locations that mean this bucket and prefix, as [`Rehearsal::start`] needs them.
@@ -134,14 +134,17 @@ impl<'a> Rehearsal<'a> {
         let mut located = Vec::new();
         for location in &sweep.locations {
             if is_here(location) {
-                located.push(Location { bucket_location: Some(find(sweep, location, &self.deps(0)).await?), ..location.clone() });
+                located.push(Location {
+                    bucket_location: Some(find(sweep, location, &self.deps(Instant::EPOCH)).await?),
+                    ..location.clone()
+                });
             }
         }
         Ok(located)
     }
 
     /// What the sweep chooses when the clock shows `now`. A sweep of leftovers looks only at these `lists`, if they are given.
-    pub async fn start(&mut self, mut sweep: Sweep, now: Millis, lists: Option<&BTreeSet<StackRef>>) -> Result<Round> {
+    pub async fn start(&mut self, mut sweep: Sweep, now: Instant, lists: Option<&BTreeSet<StackRef>>) -> Result<Round> {
         if sweep.scope() == Scope::Leftovers
             && let Some(lists) = lists
         {
@@ -260,7 +263,7 @@ impl<'a> Rehearsal<'a> {
     }
 
     /// Returns the planner's dependencies with a clock that shows `now`, or the present if that time is over.
-    pub(super) fn deps(&self, now: Millis) -> PlannerDeps {
+    pub(super) fn deps(&self, now: Instant) -> PlannerDeps {
         Forecaster { services: self.services, guardrails: self.guardrails, index: &self.index }.deps_at(now)
     }
 }
@@ -268,7 +271,7 @@ impl<'a> Rehearsal<'a> {
 impl Forecaster<'_> {
     /// Why a keep or a guardrail now refuses every run for the leftovers of a stack.
     pub async fn why_held(&self, bucket: &dyn Bucket, prefix: &str, stack: &StackRef) -> Option<String> {
-        let problems = Problems { sweep: &Sweep::default(), prefix, bucket, deps: &self.deps_at(0) };
+        let problems = Problems { sweep: &Sweep::default(), prefix, bucket, deps: &self.deps_at(Instant::EPOCH) };
         problems.why_held(&tree(stack, Ok(&[]))).await
     }
 }
@@ -276,7 +279,7 @@ impl Forecaster<'_> {
 /// Those of the `lists` that `select` names.
 pub(super) fn named<'l>(select: &Select, lists: &[&'l StackRef]) -> Vec<&'l StackRef> {
     let trees: Vec<Tree> = lists.iter().map(|stack| tree(stack, Ok(&[]))).collect();
-    pick_lists(&trees, select, 0).0.into_iter().map(|n| lists[n]).collect()
+    pick_lists(&trees, select, Instant::EPOCH).0.into_iter().map(|n| lists[n]).collect()
 }
 
 /// Narrows `select` to the exact names of those `lists` that it names. Returns whether it still names a list.

@@ -91,9 +91,11 @@ async fn are_granted(run: &Run, deps: &PlannerDeps) -> Result<bool> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use ebb_api::progress::RunProgress;
     use ebb_engine::{Graph, Node, waves};
-    use ebb_model::{Layout, StateDoc};
+    use ebb_model::{Instant, Layout, StateDoc};
     use serde_json::{Value, json};
 
     use crate::check::{CheckAnswer, CheckNext};
@@ -133,9 +135,13 @@ mod tests {
         for (rights, is_slow) in [("false", true), ("true", false)] {
             let fixture = Fixture::with(&[("EBB_EXTENDED_RIGHTS", rights)]);
             assert_eq!(super::usual_seconds(&graph, &run, &fixture.deps).await >= 1200, is_slow);
-            let mut record = waves::begin(run.clone(), &graph, Default::default(), Vec::new(), 1);
+            let mut record = waves::begin(run.clone(), &graph, Default::default(), Vec::new(), Instant::from_millis(1));
             super::foresee(&mut record, &graph, &fixture.deps).await.unwrap();
-            assert_eq!(RunProgress::from_record(&record, Some(&graph), 1).left_ms.unwrap() >= 1_200_000, is_slow);
+            assert_eq!(
+                RunProgress::from_record(&record, Some(&graph), Instant::from_millis(1)).time_left.unwrap()
+                    >= Duration::from_mins(20),
+                is_slow
+            );
         }
     }
 

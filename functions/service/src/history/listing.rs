@@ -1,20 +1,20 @@
 //! The executions of both state machines in the order of the history. It asks Step Functions only for the pages that it needs.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::time::Duration;
 
 use ebb_api::history::Position;
 use ebb_model::request::{NameInSweep, PLAN_PREFIX};
-use ebb_model::{Millis, Result, run_id};
+use ebb_model::time::days;
+use ebb_model::{Instant, Result, run_id};
 use ebb_runtime::machines::{ListedExecution, Machine};
 
 use super::latest::MAX_OTHERS;
 use crate::overview::OverviewDeps;
 
-const DAY: Millis = 86_400_000;
-
 pub(super) struct ExecutionListing<'a> {
     deps: &'a OverviewDeps,
-    since: Millis,
+    since: Instant,
     after: Option<&'a Position>,
     /// Those with pages that are not read yet.
     sources: Vec<Source>,
@@ -31,12 +31,12 @@ struct Source {
     machine: Machine,
     token: Option<String>,
     /// No execution on its next pages has ended later.
-    horizon: Millis,
+    horizon: Instant,
 }
 
 impl<'a> ExecutionListing<'a> {
-    pub(super) fn new(since: Millis, after: Option<&'a Position>, deps: &'a OverviewDeps) -> Self {
-        let sources = [Machine::Teardown, Machine::Sweep].map(|machine| Source { machine, token: None, horizon: Millis::MAX });
+    pub(super) fn new(since: Instant, after: Option<&'a Position>, deps: &'a OverviewDeps) -> Self {
+        let sources = [Machine::Teardown, Machine::Sweep].map(|machine| Source { machine, token: None, horizon: Instant::MAX });
         ExecutionListing {
             deps,
             since,
@@ -110,9 +110,9 @@ impl<'a> ExecutionListing<'a> {
 }
 
 /// The `TimeoutSeconds` of the state machine.
-pub fn longest(machine: Machine) -> Millis {
+pub fn longest(machine: Machine) -> Duration {
     match machine {
-        Machine::Teardown => 2 * DAY,
-        Machine::Sweep => 14 * DAY,
+        Machine::Teardown => days(2),
+        Machine::Sweep => days(14),
     }
 }

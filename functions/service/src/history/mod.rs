@@ -9,13 +9,14 @@ mod since;
 mod stopped;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::finished::Finished;
 use ebb_api::history::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, Position};
 use ebb_api::objection::is_objection;
 use ebb_api::schedule::Stamp;
 use ebb_model::request::saving::only_saves;
-use ebb_model::{Execution, Millis, Result, RunResult, text};
+use ebb_model::{Execution, Instant, Result, RunResult, text};
 use ebb_render::history::add_end;
 use ebb_render::mail::{Subject, notification};
 use ebb_runtime::machines::ListedExecution;
@@ -36,7 +37,7 @@ const MAX_DESCRIBED: usize = DESCRIBES_AT_ONCE / 2;
 /// A page ends after so many bytes of JSON. The answer of a function can have 6 MB.
 const MAX_BYTES: usize = 2 << 20;
 /// A page ends after this time. The function has a minute.
-const MAX_TIME: Millis = 20_000;
+const MAX_TIME: Duration = Duration::from_secs(20);
 
 /// In which buckets a function may look what has become of a stack.
 #[derive(Clone, Copy)]
@@ -129,7 +130,7 @@ async fn read(listed: &ListedExecution, deps: &OverviewDeps) -> Result<Option<Ar
 
 /// Asks Step Functions what an execution says, and whether that is final. Returns `None` if it is unknown or no run of the
 /// history.
-async fn describe(arn: &str, ended_at: Millis, deps: &OverviewDeps) -> Result<Option<(KnownRun, Knowledge)>> {
+async fn describe(arn: &str, ended_at: Instant, deps: &OverviewDeps) -> Result<Option<(KnownRun, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
     if is_no_run(&execution) {

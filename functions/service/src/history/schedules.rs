@@ -1,16 +1,17 @@
 //! Which schedule has started a run.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::history::{HistoryRun, StartedBy};
-use ebb_model::{Millis, text};
+use ebb_model::text;
 
 use crate::overview::OverviewDeps;
 use crate::overview::cache::KnownRun;
 use crate::schedule::{StoredSchedule, find, lateness};
 
 /// For so long, Scheduler tries again to start a schedule that `ebb schedule add` has made.
-const RETRIES: Millis = 3_600_000;
+const RETRIES: Duration = Duration::from_hours(1);
 
 /// Returns the runs, each with the schedule that has started it, if no other starter is known.
 pub(super) async fn with_schedules(found: &[Arc<KnownRun>], deps: &OverviewDeps) -> Vec<HistoryRun> {
@@ -29,7 +30,8 @@ pub(super) async fn with_schedules(found: &[Arc<KnownRun>], deps: &OverviewDeps)
 fn name(known: &KnownRun, schedules: &[StoredSchedule]) -> Option<String> {
     if let Some(stamp) = &known.stamp {
         // A person who starts the execution again in the console copies its stamp.
-        let late = schedules.iter().find(|one| one.name == stamp.schedule).map_or(0, |one| lateness(&one.definition));
+        let late =
+            schedules.iter().find(|one| one.name == stamp.schedule).map_or(Duration::ZERO, |one| lateness(&one.definition));
         return (known.run.started_at <= stamp.scheduled_at + late + RETRIES).then(|| stamp.schedule.clone());
     }
     // A schedule without a stamp is known only by its input.

@@ -2,7 +2,7 @@
 
 use ebb_engine::ReportFiles;
 use ebb_model::text::count;
-use ebb_model::{Millis, Result};
+use ebb_model::{Instant, Result};
 use ebb_render::mail::{Detail, Subject};
 use ebb_store::record;
 
@@ -18,7 +18,7 @@ pub(crate) enum Knowledge {
 
 /// Adds the owner, the counts and the report to the end of a stopped teardown. Returns `Pending` while its record may still get a
 /// result.
-pub(crate) async fn complete(detail: &mut Detail, started_at: Millis, deps: &OverviewDeps) -> Result<Knowledge> {
+pub(crate) async fn complete(detail: &mut Detail, started_at: Instant, deps: &OverviewDeps) -> Result<Knowledge> {
     let Subject::Teardown(teardown) = &mut detail.subject else { return Ok(Knowledge::Final) };
     let Some(run) = run_of(&detail.execution, started_at, deps).await? else { return Ok(Knowledge::Final) };
     teardown.owner = teardown.owner.take().or_else(|| run.stack_owner.clone());

@@ -7,7 +7,7 @@ use ebb_api::query::{Dates, Leftover};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::Sweep;
-use ebb_model::{Millis, Result, RunError, Scope, StackRef, text};
+use ebb_model::{Instant, Result, RunError, Scope, StackRef, text};
 use ebb_store::{at_once, listed_under, marks, try_at_once};
 
 use super::not_announced;
@@ -24,7 +24,7 @@ const MAX_REFUSAL: usize = 250;
 pub async fn forecast_leftovers(
     leftovers: &mut [Leftover],
     dates: Dates,
-    began: Millis,
+    began: Instant,
     site: &Site,
     deps: &OverviewDeps,
 ) -> Result<Vec<String>> {

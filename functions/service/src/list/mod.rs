@@ -21,7 +21,7 @@ use ebb_api::saving::saved::SavedInStack;
 use ebb_engine::guardrails::Protection;
 use ebb_engine::keeps::refuse_kept;
 use ebb_engine::sweep::{Selection, Sweep, SweepRequest, Tree};
-use ebb_model::{Millis, Result, RunError, Scope, StackRef, text};
+use ebb_model::{Instant, Result, RunError, Scope, StackRef, text};
 use ebb_store::at_once;
 pub use leftovers::{forecast_leftovers, note_savings};
 use notice::SinceNotice;
@@ -160,7 +160,7 @@ fn found_by(words: &[String], trees: &[Tree]) -> Result<BTreeSet<Subject>> {
 }
 
 /// The sweeps of stacks among the `runs` that no schedule repeats. For the others, the forecast knows today's problems.
-fn without_forecast<'a>(runs: &'a [HistoryRun], schedules: &Result<Found>, now: Millis) -> Vec<&'a HistoryRun> {
+fn without_forecast<'a>(runs: &'a [HistoryRun], schedules: &Result<Found>, now: Instant) -> Vec<&'a HistoryRun> {
     let active =
         schedules.iter().flat_map(|found| &found.schedules).filter(|one| matches!(schedule::next_start(one, now), Ok(Some(_))));
     let repeated: Vec<String> = active.filter_map(|one| Some(SweepRequest::parse(&one.definition.input).ok()?.name)).collect();
@@ -217,7 +217,7 @@ fn not_announced(error: &RunError) -> String {
 
 /// Whether a keep or a guardrail that came after a notice applies when the notice ends. A sweep that has chosen a stack with
 /// `terminationProtection` removes it.
-fn is_spared(stack: &StackRef, stored: &StoredStacks, at: Millis) -> bool {
+fn is_spared(stack: &StackRef, stored: &StoredStacks, at: Instant) -> bool {
     stored.keep(stack).is_some_and(|kept| kept.as_ref().is_none_or(|kept| kept.holds(at)))
         || stored.protection(stack).is_some_and(|why| *why != Protection::TerminationProtection)
 }

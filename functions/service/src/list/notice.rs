@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::stack_order::group::staying_with;
 use ebb_engine::sweep::{Chosen, Sweep, Tree};
-use ebb_model::{Millis, Scope, StackRef, text};
+use ebb_model::{Instant, Scope, StackRef, text};
 
 use super::is_spared;
 use super::stored::StoredStacks;
@@ -64,7 +64,7 @@ impl SinceNotice {
 /// that one.
 fn needed_by_spared(
     chosen: &[Chosen],
-    until: Millis,
+    until: Instant,
     pushed: &BTreeSet<StackRef>,
     in_use: &BTreeMap<StackRef, StackRef>,
     stored: &StoredStacks,

@@ -4,12 +4,14 @@
 //! refusal, but it is why both stacks are still there, so it does not count. The next push does.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::history::HistoryRun;
 use ebb_engine::sweep::{Select, Sweep, SweepRequest, Tree, selection_key_of};
 use ebb_model::cdkd::history::PushEnd;
 use ebb_model::request::start_of_sweep;
-use ebb_model::{Millis, Refusal, StackRef, root_of};
+use ebb_model::time::days;
+use ebb_model::{Instant, Refusal, StackRef, root_of};
 use tokio::sync::Mutex;
 
 use super::stored::StoredStacks;
@@ -20,11 +22,9 @@ use crate::pushes::conditions_of_sweep;
 
 /// cdkd records each stack of a deployment as a run of its own, and nothing ties these runs together. So Ebb takes a run for a part
 /// of the same deployment if it begins within this time after the last one. cdkd may build assets in between.
-const LONGEST_PAUSE: Millis = 15 * 60_000;
+const LONGEST_PAUSE: Duration = Duration::from_mins(15);
 /// Ebb reads no push that began longer than this before a refusal.
-const LONGEST_PUSH: Millis = 86_400_000;
-/// S3 cuts the time of an object to whole seconds.
-const SECOND: Millis = 1000;
+const LONGEST_PUSH: Duration = days(1);
 
 /// The pushes of a site. It reads the selection of each sweep once, and the pushes once for all sweeps with the same conditions.
 pub(super) struct Pushes<'a> {
@@ -42,11 +42,11 @@ impl<'a> Pushes<'a> {
     }
 
     /// Those of these stacks in which a deployment has begun after this `time`. An empty region means every region.
-    pub(super) async fn pushed_since(&self, stored: &StoredStacks, stacks: &[StackRef], time: Millis) -> Vec<StackRef> {
+    pub(super) async fn pushed_since(&self, stored: &StoredStacks, stacks: &[StackRef], time: Instant) -> Vec<StackRef> {
         let mut pushes = Vec::new();
         for stack in stored.runs.stacks() {
             if stacks.iter().any(|named| may_mean(named, stack)) {
-                let after = time.saturating_sub(LONGEST_PUSH);
+                let after = time - LONGEST_PUSH;
                 let push = self.deps.index.runs.last_push(&*self.site.bucket, &stored.runs, stack, after).await;
                 pushes.extend(push.map(|push| (stack, push)));
             }
@@ -54,7 +54,7 @@ impl<'a> Pushes<'a> {
         pushes.sort_by_key(|(_, push)| push.started_at);
 
         // Only the latest push of each stack is here. So a second push of the locked stack leaves nothing that it could continue.
-        let mut continues_until = 0;
+        let mut continues_until = Instant::EPOCH;
         let mut pushed = Vec::new();
         for (stack, push) in pushes {
             let is_new = push.started_at > time && push.started_at > continues_until;
@@ -62,15 +62,15 @@ impl<'a> Pushes<'a> {
                 pushed.push(stack.clone());
             }
             let ended_at = stored.end_of_push(stack, &push, self.site);
-            if !is_new && ended_at.saturating_add(SECOND) > time {
-                continues_until = continues_until.max(ended_at.saturating_add(LONGEST_PAUSE));
+            if !is_new && ended_at + Duration::from_secs(1) > time {
+                continues_until = continues_until.max(ended_at + LONGEST_PAUSE);
             }
         }
         pushed
     }
 
     /// Whether the stack has a run after this `time` whose events Ebb cannot read. That may be a push.
-    pub(super) async fn is_unread_since(&self, stored: &StoredStacks, stack: &StackRef, time: Millis) -> bool {
+    pub(super) async fn is_unread_since(&self, stored: &StoredStacks, stack: &StackRef, time: Instant) -> bool {
         let push = self.deps.index.runs.last_push(&*self.site.bucket, &stored.runs, stack, time).await;
         push.is_some_and(|push| matches!(push.end, PushEnd::Unread(_)))
     }
@@ -105,7 +105,7 @@ impl<'a> Pushes<'a> {
 
     /// Says whether a push has made the stack too young for `select` since `chosen_at`. Asks the sweep's own rule, for which a
     /// failed push of a needed stack counts, too.
-    async fn is_too_young(&self, stored: &StoredStacks, select: &Select, chosen_at: Millis, tree: &Tree) -> bool {
+    async fn is_too_young(&self, stored: &StoredStacks, select: &Select, chosen_at: Instant, tree: &Tree) -> bool {
         let mut aged = self.aged.lock().await;
         if aged.iter().all(|(known, _)| known != select) {
             let OverviewDeps { services, guardrails, index, .. } = self.deps;

@@ -2,7 +2,7 @@
 
 use ebb_engine::keeps::refuse_kept;
 use ebb_engine::sweep::{Chosen, Sweep};
-use ebb_model::{Millis, Result, Scope, StackRef};
+use ebb_model::{Instant, Result, Scope, StackRef};
 use ebb_store::{leftovers, try_at_once};
 
 use super::is_spared;
@@ -42,7 +42,7 @@ pub async fn still_chosen(sweeps: Vec<Sweep>, site: &Site, deps: &OverviewDeps) 
 }
 
 /// Returns the stack, or `None` if it is still kept `at` that time, or if all its leftovers are saved, dismissed or deleted.
-async fn with_unprotected_leftovers(stack: StackRef, at: Millis, site: &Site) -> Result<Option<StackRef>> {
+async fn with_unprotected_leftovers(stack: StackRef, at: Instant, site: &Site) -> Result<Option<StackRef>> {
     let key = site.key(&stack);
     if site.bucket.get(&key.kept()).await?.is_some_and(|keep| refuse_kept(&key, &keep.body, at).is_err()) {
         return Ok(None);

@@ -10,7 +10,7 @@ use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::history::{Push, PushEnd};
 use ebb_model::cdkd::keys::{StateKey, kept_folder, parse_state_key};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{ListedObject, Millis, Object, Result, RunError, StackKey, StackRef, root_of, text};
+use ebb_model::{Instant, ListedObject, Object, Result, RunError, StackKey, StackRef, root_of, text};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::index::trees_of;
 use ebb_store::lock::is_active;
@@ -77,7 +77,7 @@ impl StoredStacks {
             // The keep of its earlier parent counts for a retained nested stack that has moved.
             let keys = [tree.stack.as_str()].into_iter().chain(tree.detached_from()).map(|name| site.key(&stack).sibling(name));
             let keeps = keys.filter_map(|key| Some((stored.find_keep(&key, now)?, key)));
-            let Some((kept, key)) = keeps.max_by_key(|(kept, _)| kept.as_ref().map_or(Millis::MAX, |kept| kept.until)) else {
+            let Some((kept, key)) = keeps.max_by_key(|(kept, _)| kept.as_ref().map_or(Instant::MAX, |kept| kept.until)) else {
                 continue;
             };
             let own = site.key(&stack).kept();
@@ -89,12 +89,12 @@ impl StoredStacks {
     }
 
     /// Does what [`Self::keep`] does for any stack, also one without a state.
-    pub(crate) fn find_keep(&self, key: &StackKey, now: Millis) -> Option<Option<Kept>> {
-        self.keeps_of(key, now).map(|(_, kept)| kept).max_by_key(|kept| kept.as_ref().map_or(Millis::MAX, |kept| kept.until))
+    pub(crate) fn find_keep(&self, key: &StackKey, now: Instant) -> Option<Option<Kept>> {
+        self.keeps_of(key, now).map(|(_, kept)| kept).max_by_key(|kept| kept.as_ref().map_or(Instant::MAX, |kept| kept.until))
     }
 
     /// Returns the objects that still keep the stack, each with its key.
-    fn keeps_of(&self, key: &StackKey, now: Millis) -> impl Iterator<Item = (&String, Option<Kept>)> {
+    fn keeps_of(&self, key: &StackKey, now: Instant) -> impl Iterator<Item = (&String, Option<Kept>)> {
         let meant = self.all_keeps.iter().filter(|(name, _)| is_meant_for(name, key));
         let parsed = meant.map(|(name, keep)| (name, Kept::parse(&keep.body)));
         parsed.filter(move |(_, kept)| kept.as_ref().is_none_or(|kept| kept.holds(now)))
@@ -130,22 +130,22 @@ impl StoredStacks {
         self.keeps.get(stack)
     }
 
-    /// Returns when a push has last written its events, or 0 if they are not listed. One that still has the lock has no end yet,
-    /// and gets `Millis::MAX`.
-    pub(crate) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Millis {
+    /// Returns when a push has last written its events, or `EPOCH` if they are not listed. One that still has the lock has no end yet,
+    /// and gets `Instant::MAX`.
+    pub(crate) fn end_of_push(&self, stack: &StackRef, push: &Push, site: &Site) -> Instant {
         if push.end != PushEnd::Succeeded && self.lock(stack).is_some_and(|lock| !lock.is_of_ebb) {
-            return Millis::MAX;
+            return Instant::MAX;
         }
         let Some(file) = self.runs.for_stack(stack).iter().find(|file| start_of_run(&file.id) == Some(push.started_at)) else {
-            return 0;
+            return Instant::EPOCH;
         };
         let key = site.key(stack).events(&file.id);
-        self.objects.binary_search_by(|object| object.key.cmp(&key)).map_or(0, |n| self.objects[n].written_at)
+        self.objects.binary_search_by(|object| object.key.cmp(&key)).map_or(Instant::EPOCH, |n| self.objects[n].written_at)
     }
 
     /// When the stack itself was last pushed. Without events, that is the date of its state. `None` if Ebb cannot read a
     /// later run, which may be a push.
-    pub(crate) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &OverviewDeps) -> Option<Millis> {
+    pub(crate) async fn last_push_at(&self, tree: &Tree, site: &Site, deps: &OverviewDeps) -> Option<Instant> {
         let push = deps.index.runs.last_push(&*site.bucket, &self.runs, &tree.stack_ref(), tree.deployed_at()?).await;
         if push.as_ref().is_some_and(|push| matches!(push.end, PushEnd::Unread(_))) {
             return None;

@@ -1,6 +1,7 @@
 //! Whether a failed teardown still needs attention. The list of stacks, the history and the preview of a schedule all ask here.
 
 use std::cmp::Reverse;
+use std::time::Duration;
 
 use ebb_api::history::{Attention, HistoryRun, LeftStack, StackAt, SweepEntry};
 use ebb_api::list::{LastTeardown, Next};
@@ -10,7 +11,8 @@ use ebb_engine::sweep::summary::{NoResult, StackEnd};
 use ebb_engine::sweep::{Tree, by_age};
 use ebb_model::request::start_of_sweep;
 use ebb_model::text::sentence;
-use ebb_model::{Millis, Request, Result, RunResult, StackRef, run_id};
+use ebb_model::time::days;
+use ebb_model::{Instant, Request, Result, RunResult, StackRef, run_id};
 use ebb_store::at_once;
 
 use super::pushes::{Pushes, may_mean};
@@ -23,7 +25,7 @@ use crate::overview::site::Site;
 /// How many of a stack's latest runs are tried for a record.
 const MAX_RUNS: usize = 3;
 /// How long a teardown needs attention that was refused because other stacks need its stack. By then, its reason may be untrue.
-const LAPSES_AFTER: Millis = 14 * 86_400_000;
+const LAPSES_AFTER: Duration = days(14);
 
 /// The stacks of a site as they are now.
 pub(crate) struct Today<'a> {
@@ -74,7 +76,7 @@ impl<'a> Today<'a> {
     /// open.
     async fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
         let is_by_age = sweep.chooses_by_age();
-        let since = if is_by_age { sweep.started_at } else { sweep.ended_at.unwrap_or(0) };
+        let since = if is_by_age { sweep.started_at } else { sweep.ended_at.unwrap_or(Instant::EPOCH) };
         if self.is_held(tree) {
             Attention::Spared
         } else if self.is_renewed(sweep, tree, since).await {
@@ -87,11 +89,11 @@ impl<'a> Today<'a> {
     }
 
     /// Whether the stack was deployed after this time, was pushed after the sweep, or has become too young for it.
-    async fn is_renewed(&self, sweep: &HistoryRun, tree: &Tree, since: Millis) -> bool {
+    async fn is_renewed(&self, sweep: &HistoryRun, tree: &Tree, since: Instant) -> bool {
         if !is_whole(tree) {
             return false;
         }
-        let ended_at = sweep.ended_at.unwrap_or(Millis::MAX);
+        let ended_at = sweep.ended_at.unwrap_or(Instant::MAX);
         is_deployed_after(tree, since)
             || !self.pushes.pushed_since(&self.stored, &[tree.stack_ref()], ended_at).await.is_empty()
             || self.pushes.spare_from_sweep(&self.stored, sweep, tree).await
@@ -257,7 +259,7 @@ impl<'a> Today<'a> {
     pub(crate) async fn is_other_deployed(&self, run: &HistoryRun) -> bool {
         let Some((output, at)) = run.output.as_deref().zip(run.stack.as_ref()) else { return false };
         let own = StackRef { stack: at.stack.clone(), region: at.region.clone().unwrap_or_default() };
-        if self.pushes.is_unread_since(&self.stored, &own, run.ended_at.unwrap_or(Millis::MAX)).await {
+        if self.pushes.is_unread_since(&self.stored, &own, run.ended_at.unwrap_or(Instant::MAX)).await {
             return true;
         }
         // The deployment that had the lock of this stack may have continued in the others.
@@ -272,7 +274,7 @@ impl<'a> Today<'a> {
         if stacks.len() == 1 {
             return false;
         }
-        let pushed = self.pushes.pushed_since(&self.stored, &stacks, run.ended_at.unwrap_or(Millis::MAX)).await;
+        let pushed = self.pushes.pushed_since(&self.stored, &stacks, run.ended_at.unwrap_or(Instant::MAX)).await;
         pushed.iter().any(|stack| !may_mean(&own, stack))
     }
 
@@ -298,7 +300,7 @@ impl<'a> Today<'a> {
     /// Functions may not know it any more. A record that cannot be read costs only the details: the state itself says that a part
     /// is deleted.
     async fn last_with_record(&self, tree: &Tree) -> Option<LastTeardown> {
-        let (stack, deployed) = (tree.stack_ref(), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(0)));
+        let (stack, deployed) = (tree.stack_ref(), run_id("", tree.facts.as_ref().ok()?.deployed_at.unwrap_or(Instant::EPOCH)));
         let since = Vec::from_iter(
             self.stored.runs.for_stack(&stack).iter().rev().take(MAX_RUNS).map(|file| &file.id).filter(|id| **id > deployed),
         );
@@ -371,7 +373,7 @@ fn is_whole(tree: &Tree) -> bool {
 }
 
 /// Says whether the stack is whole, and was last deployed after `time`.
-fn is_deployed_after(tree: &Tree, time: Millis) -> bool {
+fn is_deployed_after(tree: &Tree, time: Instant) -> bool {
     tree.facts.as_ref().is_ok_and(|facts| !facts.is_trimmed && facts.deployed_at > Some(time))
 }
 

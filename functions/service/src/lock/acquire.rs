@@ -1,8 +1,11 @@
 //! `acquire`: takes the locks of the stack and its nested stacks, or none. If a lock has another holder, the run waits as long as
 //! `lockWait` allows. It never removes such a lock.
 
+use std::time::Duration;
+
 use ebb_model::aws::Services;
-use ebb_model::{FailState, Millis, Run, RunResult};
+use ebb_model::time::rounded_up;
+use ebb_model::{FailState, Instant, Run, RunResult};
 use ebb_store::lock::acquire_all;
 
 /// The shortest and the longest time between two tries, in seconds. Later tries are rarer, because each adds nine events to the
@@ -46,20 +49,21 @@ pub(crate) async fn acquire(run: &Run, services: &Services) -> Attempt {
 }
 
 /// How many seconds the run may still wait for the lock. `lockWait` counts from the run's start.
-fn wait_left(run: &Run, now: Millis) -> u64 {
-    let until = run.timestamp.saturating_add(run.options.lock_wait.saturating_mul(1000));
-    until.saturating_sub(now).div_ceil(1000)
+fn wait_left(run: &Run, now: Instant) -> u64 {
+    let until = run.timestamp + Duration::from_secs(run.options.lock_wait);
+    rounded_up(until - now, Duration::from_secs(1))
 }
 
 /// How many seconds to wait before the next try: a sixtieth of the time since the run's start, within the limits.
-fn next_try(run: &Run, now: Millis) -> u64 {
-    (now.saturating_sub(run.timestamp) / 60_000).clamp(SHORTEST_WAIT, LONGEST_WAIT)
+fn next_try(run: &Run, now: Instant) -> u64 {
+    ((now - run.timestamp).as_secs() / 60).clamp(SHORTEST_WAIT, LONGEST_WAIT)
 }
 
 #[cfg(test)]
 mod tests {
     use ebb_engine::lock::TTL;
     use ebb_model::request::MAX_LOCK_WAIT;
+    use ebb_model::time::days;
     use serde_json::{Value, json};
 
     use super::*;
@@ -69,9 +73,9 @@ mod tests {
     async fn a_repeated_acquire_succeeds_and_renews_the_lock() {
         let fixture = Fixture::new();
         assert_eq!(acquire(&run(), &fixture.deps.services).await, Attempt::Held);
-        fixture.wait(1_000).await;
+        fixture.wait(Duration::from_secs(1)).await;
         assert_eq!(acquire(&run(), &fixture.deps.services).await, Attempt::Held);
-        assert!(fixture.lock("S").unwrap().contains(&(T + 1_000 + TTL).to_string()));
+        assert!(fixture.lock("S").unwrap().contains(&(T + Duration::from_secs(1) + TTL).as_millis().to_string()));
     }
 
     #[tokio::test(start_paused = true)]
@@ -108,7 +112,7 @@ mod tests {
                     break;
                 }
             }
-            fixture.wait(waits.last().unwrap() * 1000).await;
+            fixture.wait(Duration::from_secs(*waits.last().unwrap())).await;
         }
         assert_eq!(waits, [15, 15, 10]);
         assert_eq!(fixture.lock("S"), Some(foreign(T + TTL)));
@@ -117,12 +121,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_run_can_wait_for_a_day_before_the_history_of_its_execution_is_full() {
         let fixture = Fixture::new();
-        fixture.put_lock("S", &foreign(2 * T));
+        fixture.put_lock("S", &foreign(T + days(20_000)));
         let mut waiting = run();
         waiting.options.lock_wait = MAX_LOCK_WAIT;
         let mut tries = 1;
         while let Attempt::Wait { seconds } = acquire(&waiting, &fixture.deps.services).await {
-            fixture.wait(seconds * 1000).await;
+            fixture.wait(Duration::from_secs(seconds)).await;
             tries += 1;
         }
         assert!(9 * tries < 20_000, "{tries} tries");

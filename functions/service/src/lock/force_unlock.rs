@@ -94,6 +94,8 @@ async fn bucket_of(request: &ForceUnlockRequest, deps: &KeeperDeps) -> Result<Ar
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use serde_json::json;
 
     use super::*;
@@ -116,7 +118,7 @@ mod tests {
     async fn a_valid_lock_of_another_owner_is_removed_with_its_old_versions() {
         let fixture = Fixture::new();
         fixture.put_state("S");
-        fixture.put_lock("S", &foreign(T + 1).replace("jo@", "jo\\u001b@"));
+        fixture.put_lock("S", &foreign(T + Duration::from_millis(1)).replace("jo@", "jo\\u001b@"));
         let answer = unlock(&fixture, &request("S")).await;
         assert_eq!(keys(&answer.removed), ["cdkd/S/us-west-2/lock.json"]);
         assert_eq!(answer.removed[0].owner.as_deref(), Some("jo @host:1"));

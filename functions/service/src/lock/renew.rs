@@ -33,6 +33,8 @@ pub(crate) async fn renew(execution: &str, run: Option<Box<Run>>, deps: &KeeperD
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use ebb_engine::lock::{CLOSE_LEASE, TTL};
 
     use super::*;
@@ -47,11 +49,14 @@ mod tests {
         let fixture = Fixture::new();
         fixture.put_state("S~A");
         crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
-        fixture.wait(120_000).await;
+        fixture.wait(Duration::from_mins(2)).await;
         fixture.executes(true, Some(run()));
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());
         for stack in ["S", "S~A"] {
-            assert!(fixture.lock(stack).unwrap().contains(&(T + 120_000 + TTL).to_string()), "{stack}");
+            assert!(
+                fixture.lock(stack).unwrap().contains(&(T + Duration::from_mins(2) + TTL).as_millis().to_string()),
+                "{stack}"
+            );
         }
     }
 
@@ -61,7 +66,7 @@ mod tests {
         fixture.executes(true, Some(run()));
         crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         let lock = fixture.lock("S");
-        fixture.wait(120_000).await;
+        fixture.wait(Duration::from_mins(2)).await;
         let renew = serde_json::json!({"action": "renew", "execution": EXECUTION, "run": run()});
         assert_eq!(crate::handlers::lock_keeper::answer(renew.clone(), &fixture.deps).await.unwrap()["next"], "end");
         assert_eq!(fixture.lock("S"), lock);
@@ -80,7 +85,7 @@ mod tests {
         let before = fixture.lock("S").unwrap();
         fixture.configure("EBB_DENY_STACKS", "*");
         fixture.put(&run().key().state(), "no state");
-        fixture.wait(1_000).await;
+        fixture.wait(Duration::from_secs(1)).await;
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, held());
         assert_ne!(fixture.lock("S").unwrap(), before);
     }
@@ -92,10 +97,10 @@ mod tests {
         fixture.put_state("S~A");
         crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         fixture.executes(true, Some(run()));
-        fixture.put_lock("S", &foreign(T + 600_000));
+        fixture.put_lock("S", &foreign(T + Duration::from_mins(10)));
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer::Over { run: run().into() }));
         assert!(fixture.lock("S~A").unwrap().contains("destroy-stopping"));
-        assert_eq!(fixture.lock("S"), Some(foreign(T + 600_000)));
+        assert_eq!(fixture.lock("S"), Some(foreign(T + Duration::from_mins(10))));
     }
 
     #[tokio::test(start_paused = true)]
@@ -119,7 +124,7 @@ mod tests {
         let fixture = Fixture::new();
         crate::lock::acquire::acquire(&run(), &fixture.deps.services).await;
         let before = fixture.lock("S");
-        fixture.wait(1000).await;
+        fixture.wait(Duration::from_secs(1)).await;
         let mut dry = run();
         dry.dry_run = true;
         for (running, kept, expected) in [
@@ -131,7 +136,7 @@ mod tests {
             assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(expected));
             assert_eq!(fixture.lock("S"), before, "nothing was renewed");
         }
-        fixture.wait(5 * 60_000).await;
+        fixture.wait(Duration::from_mins(5)).await;
         fixture.executes(false, None);
         assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer::End));
     }

@@ -5,13 +5,13 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ebb_engine::Guardrails;
-use ebb_model::{BucketError, BucketErrorKind, Execution, Millis, Run, RunResult, StackKey, run_id};
+use ebb_model::{BucketError, BucketErrorKind, Execution, Instant, Run, RunResult, StackKey, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
 use crate::deps::KeeperDeps;
 
-pub(crate) const T: Millis = 1_765_000_000_000;
+pub(crate) const T: Instant = Instant::from_millis(1_765_000_000_000);
 
 pub(crate) const EXECUTION: &str = "arn:aws:states:us-east-1:1:execution:ebb-teardown:a";
 
@@ -31,8 +31,8 @@ pub(crate) fn request() -> Value {
     json!({"stack": "S", "region": "us-west-2", "confirm": "S"})
 }
 
-pub(crate) fn foreign(end: Millis) -> String {
-    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{end},"operation":"deploy"}}"#)
+pub(crate) fn foreign(end: Instant) -> String {
+    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, end.as_millis())
 }
 
 /// Denies the deletes of chosen keys.
@@ -120,8 +120,8 @@ impl Fixture {
         body.map(|body| String::from_utf8(body.to_vec()).unwrap())
     }
 
-    pub(crate) async fn wait(&self, millis: Millis) {
-        self.deps.services.clock.sleep(Duration::from_millis(millis)).await;
+    pub(crate) async fn wait(&self, millis: Duration) {
+        self.deps.services.clock.sleep(millis).await;
     }
 }
 

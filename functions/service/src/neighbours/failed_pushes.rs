@@ -7,7 +7,7 @@ use ebb_engine::stored::list::List;
 use ebb_model::cdkd::history::{PastRun, StateNow, TriedCreate};
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::execution::is_run_id;
-use ebb_model::{Object, Result, RunError, RunResult, root_of};
+use ebb_model::{Instant, Object, Result, RunError, RunResult, root_of};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::cdkd::state_file::from_journal;
@@ -64,7 +64,7 @@ impl Neighbourhood<'_> {
         let reads: Vec<_> = ids.iter().map(|id| self.if_given(root.events(id))).collect();
         let mut runs = Vec::new();
         for (id, object) in ids.iter().zip(try_at_once(reads).await?) {
-            runs.extend(object.map(|object| PastRun::parse(id, 0, &object.body)));
+            runs.extend(object.map(|object| PastRun::parse(id, Instant::EPOCH, &object.body)));
         }
         Ok(runs)
     }

@@ -22,8 +22,8 @@ use ebb_engine::{Guardrails, Node, RunRecord, StateSummary, neighbours};
 use ebb_model::cdkd::state::Import;
 use ebb_model::request::label::ShortNames;
 use ebb_model::{
-    Bucket, BucketErrorKind, Caution, Clock, Layout, Result, Run, RunError, RunResult, Scope, StackKey, StackRef, StateDoc,
-    root_of, text,
+    Bucket, BucketErrorKind, Caution, Clock, Instant, Layout, Result, Run, RunError, RunResult, Scope, StackKey, StackRef,
+    StateDoc, root_of, text,
 };
 use ebb_store::cdkd::prefixes::{AllStates, Prefixes};
 use ebb_store::cdkd::state_file;
@@ -72,7 +72,7 @@ struct Comparison {
     is_parsed: bool,
     recorded_name: Option<String>,
     warning: Option<String>,
-    deployed_at: Option<ebb_model::Millis>,
+    deployed_at: Option<Instant>,
     data: NeighbourData,
 }
 

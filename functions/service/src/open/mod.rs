@@ -11,7 +11,7 @@ mod tests;
 
 use ebb_api::payload::{OpenAnswer, OpenRequest, PlanRequest};
 use ebb_model::request::is_dry_run_name;
-use ebb_model::{Execution, ExecutionArn, FailState, Millis, Run, RunError, RunResult};
+use ebb_model::{Execution, ExecutionArn, FailState, Instant, Run, RunError, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, run_in, run_of_keeper, started};
 use serde_json::json;
@@ -83,7 +83,7 @@ pub(crate) async fn resume(request: &OpenRequest, deps: &PlannerDeps) -> Result<
 }
 
 /// Starts the keeper of a run that has passed its check, takes its locks, and makes its first plan.
-async fn begin(run: Run, workers: usize, began: Millis, deps: &PlannerDeps) -> Result<OpenAnswer, Failure> {
+async fn begin(run: Run, workers: usize, began: Instant, deps: &PlannerDeps) -> Result<OpenAnswer, Failure> {
     // Before the lock, because only the keeper releases the lock of a teardown that is stopped.
     let input = json!({"execution": run.execution, "run": run, "workers": Vec::from_iter(0..workers)});
     let started = deps.services.executions.start_keeper(&run.execution, &input).await;

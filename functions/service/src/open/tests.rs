@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_api::payload::{PlanNext, PlannerRequest};
 use ebb_model::{BucketErrorKind, Options, Target};
 use serde_json::Value;
@@ -49,7 +51,7 @@ async fn resumed(fixture: &Fixture) -> OpenAnswer {
 async fn after_wait(mut fields: Value) -> (Fixture, Run) {
     fields["lockWait"] = 600.into();
     let fixture = teardown(fields);
-    fixture.put(LOCK, &foreign(T + 600_000));
+    fixture.put(LOCK, &foreign(T + Duration::from_mins(10)));
     let answer = first_try(&fixture).await;
     assert_eq!(answer.lock_wait, Some(15));
     fixture.bucket.memory.raw_delete(LOCK);
@@ -145,12 +147,12 @@ async fn a_run_that_its_lost_first_call_has_ended_is_not_called_missing_or_locke
     fixture.put(STATE, &state(json!({}), false));
     let lost = first_try(&fixture).await;
     assert_eq!((lost.plan.next, fixture.object(STATE)), (PlanNext::Finish, None));
-    fixture.put(LOCK, &foreign(T + 600_000));
+    fixture.put(LOCK, &foreign(T + Duration::from_mins(10)));
     let again = second_try(&fixture).await;
     assert_eq!((again.plan.next, &again.run), (PlanNext::Again, &lost.run));
     let end = fixture.plan(&PlanRequest::first(again.run.unwrap())).await.output.unwrap();
     assert_eq!(end["result"], lost.plan.output.unwrap()["result"]);
-    assert_eq!(fixture.object(LOCK), Some(foreign(T + 600_000)));
+    assert_eq!(fixture.object(LOCK), Some(foreign(T + Duration::from_mins(10))));
 }
 
 #[tokio::test(start_paused = true)]
@@ -160,7 +162,7 @@ async fn a_second_try_waits_for_a_late_keeper_before_it_refuses() {
     let run = first_try(&fixture).await.run;
     fixture.account.keeps(None);
     let shows_keeper = async {
-        fixture.wait(1_000).await;
+        fixture.wait(Duration::from_secs(1)).await;
         fixture.account.keeps(run.clone());
     };
     let (again, ()) = tokio::join!(second_try(&fixture), shows_keeper);
@@ -212,8 +214,8 @@ async fn a_keeper_that_someone_else_has_started_gets_no_lock_for_another_run() {
         Run { options: Options { delete_data: true, ..run.options.clone() }, ..run.clone() },
         Run { confirm_resources: vec!["Jobs1".into()], ..run.clone() },
         Run { goes_with: vec!["Neighbour".into()], ..run.clone() },
-        Run { expected_last_modified: Some(1), ..run.clone() },
-        Run { timestamp: T + 1, ..run.clone() },
+        Run { expected_last_modified: Some(Instant::from_millis(1)), ..run.clone() },
+        Run { timestamp: T + Duration::from_millis(1), ..run.clone() },
         Run { target: Some(target), ..run.clone() },
         Run { dry_run: true, ..run.clone() },
     ] {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ebb_api::query::Place;
 use ebb_engine::lock::Reading;
-use ebb_model::{Bucket, Caller, Millis, Object, Result, RunError, StackKey, StackRef, Target, account_of_role};
+use ebb_model::{Bucket, Caller, Instant, Object, Result, RunError, StackKey, StackRef, Target, account_of_role};
 use ebb_runtime::places::{OpenPlace, is_only_for_others};
 
 use crate::overview::OverviewDeps;
@@ -85,7 +85,7 @@ impl Site {
 
     /// Says whether a running teardown holds the stack's lock. Such a teardown does not know of a choice that came after its
     /// plan.
-    pub async fn has_teardown(&self, stack: &StackRef, now: Millis) -> Result<bool> {
+    pub async fn has_teardown(&self, stack: &StackRef, now: Instant) -> Result<bool> {
         Ok(self.lock(stack).await?.is_some_and(|lock| Reading::parse(&lock.body).is_of_a_teardown(now, lock.date)))
     }
 

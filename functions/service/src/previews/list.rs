@@ -12,7 +12,7 @@ use ebb_engine::sweep::Tree;
 use ebb_engine::sweep::failures::Failures;
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Millis, Result, Scope, StackRef};
+use ebb_model::{Instant, Result, Scope, StackRef};
 use ebb_store::leftovers::{StackList, unusable};
 use ebb_store::saving::is_saved_stack;
 use ebb_store::{previews, try_at_once};
@@ -21,7 +21,7 @@ use crate::list::stored::StoredStacks;
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
-const ANY_TIME: MadeWithin = MadeWithin { from: 0, until: Millis::MAX };
+const ANY_TIME: MadeWithin = MadeWithin { from: Instant::EPOCH, until: Instant::MAX };
 
 pub async fn list(site: &Site, wanted: &Wanted, deps: &OverviewDeps) -> Result<Previews> {
     deps.guardrails.check_denied_options(&wanted.options)?;

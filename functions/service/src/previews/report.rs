@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_api::previews::{Need, Report, Seen};
 use ebb_engine::previews::records::{self, Attention, Record, Records};
-use ebb_model::{Millis, Result, text};
+use ebb_model::{Instant, Result, text};
 use ebb_render::mail::previews::attention_mail;
 use ebb_store::{at_once, previews};
 use serde_json::json;
@@ -64,7 +64,7 @@ async fn send_mail(need: &NewNeed<'_>, site: &Site, report: &Report, deps: &Over
 }
 
 /// Applies the report to the records. A preview whose mail is `unsent` keeps its earlier cause, so that the mail is tried again.
-fn note(records: &mut Records, report: &Report, unsent: &BTreeSet<u64>, now: Millis) {
+fn note(records: &mut Records, report: &Report, unsent: &BTreeSet<u64>, now: Instant) {
     let Report { repository, scope, is_night, seen, gone } = report;
     records.repository.name = text::brief(&repository.name, 255);
     if *is_night {
@@ -83,7 +83,7 @@ fn note(records: &mut Records, report: &Report, unsent: &BTreeSet<u64>, now: Mil
             stacks: seen.stacks.clone(),
             state: seen.state,
             is_labelled: seen.is_labelled,
-            seen_at: now.saturating_sub(seen.age),
+            seen_at: now - seen.age,
             in_use_at: None,
             grace_until: seen.grace_until,
             attention,

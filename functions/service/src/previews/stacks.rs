@@ -4,11 +4,11 @@ use ebb_api::list::{ListedStack, Next};
 use ebb_api::previews::PullRequestOfStack;
 use ebb_engine::previews::closed::sweep_name;
 use ebb_engine::previews::records::{ByStack, Records};
-use ebb_model::{Millis, StackRef};
+use ebb_model::{Instant, StackRef};
 
 /// Gives each stack its pull request. A schedule's date is dropped if the workflow's next night comes before it, because that
 /// night deletes the stack, or sees it in use and so puts the date off.
-pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now: Millis) {
+pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now: Instant) {
     let by_stack = ByStack::new(all);
     for stack in stacks {
         let found = by_stack.about(&StackRef { stack: stack.stack.clone(), region: stack.region.clone() });
@@ -17,7 +17,7 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
             continue;
         };
         let attention = if stack.is_kept() { None } else { record.attention };
-        let due_at = record.grace_until.max(stack.kept_until()).unwrap_or(0);
+        let due_at = record.grace_until.max(stack.kept_until()).unwrap_or(Instant::EPOCH);
         let night = records.night_after(&record.scope, if record.is_in_use() { now } else { due_at }, now);
         let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
         let goes_at = if record.is_in_use() || record.attention.is_some() || is_held { None } else { night };
@@ -66,7 +66,7 @@ mod tests {
             let next = json!({"is": "announced", "sweep": sweep, "at": 3});
             let mut stacks =
                 [from_value(json!({"stack": "Shop-pr-42", "region": "us-east-1", "status": [], "next": next})).unwrap()];
-            add_pull_requests(&mut stacks, &records, 2);
+            add_pull_requests(&mut stacks, &records, Instant::from_millis(2));
             assert_eq!(matches!(stacks[0].next, Some(Next::Stays { .. })), stays, "{sweep}");
         }
     }

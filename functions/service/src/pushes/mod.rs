@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use ebb_engine::previews::records::{ByStack, Records};
 use ebb_engine::sweep::{SeenInUse, Select, Tree};
 use ebb_model::cdkd::history::{MOST_SKEW, Push, PushEnd};
-use ebb_model::{Millis, Result, RunResult, StackRef};
+use ebb_model::{Instant, Result, RunResult, StackRef};
 use ebb_store::bucket::retry::{retry_transient, retry_while};
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::{at_once, previews};
@@ -34,31 +34,31 @@ impl PushReader<'_> {
     pub(crate) async fn note_all(self, trees: &mut [Tree]) -> Result<()> {
         let asked = self.select.matching(trees);
         // An earlier push makes none of them younger.
-        let oldest = asked.iter().filter_map(|&n| trees[n].deployed_at()).min().unwrap_or(0);
+        let oldest = asked.iter().filter_map(|&n| trees[n].deployed_at()).min().unwrap_or(Instant::EPOCH);
         self.note(trees, &asked, oldest).await
     }
 
     /// For each of the `chosen` trees, the refusal if a push has made it young again.
-    pub(crate) async fn check_chosen(self, trees: &[Tree], chosen: &[usize], chosen_at: Millis) -> Vec<Result<()>> {
+    pub(crate) async fn check_chosen(self, trees: &[Tree], chosen: &[usize], chosen_at: Instant) -> Vec<Result<()>> {
         let mut trees = trees.to_vec();
         let noted = self.note_since(&mut trees, chosen, chosen_at).await;
         chosen.iter().map(|&n| noted.clone().and_then(|()| trees[n].refuse_pushed(self.select, chosen_at))).collect()
     }
 
     /// Gives the `chosen` trees their pushes. The others get only those since the choice, which has seen the earlier ones.
-    pub(crate) async fn note_since(self, trees: &mut [Tree], chosen: &[usize], chosen_at: Millis) -> Result<()> {
-        self.note(trees, chosen, chosen_at.saturating_sub(MOST_SKEW)).await
+    pub(crate) async fn note_since(self, trees: &mut [Tree], chosen: &[usize], chosen_at: Instant) -> Result<()> {
+        self.note(trees, chosen, chosen_at - MOST_SKEW).await
     }
 
     /// Gives the `asked` trees their own pushes, the unfinished ones of needed stacks that have started `after` this time, and
     /// their pull requests.
-    async fn note(self, trees: &mut [Tree], asked: &[usize], after: Millis) -> Result<()> {
+    async fn note(self, trees: &mut [Tree], asked: &[usize], after: Instant) -> Result<()> {
         let matching = self.select.matching(trees);
         if !self.select.counts_pushes() && !matching.iter().any(|&n| trees[n].has_ttl(self.select)) {
             return Ok(());
         }
-        let mut earliest: BTreeMap<usize, Millis> = matching.into_iter().map(|n| (n, after)).collect();
-        earliest.extend(asked.iter().map(|&n| (n, after.min(trees[n].deployed_at().unwrap_or(0)))));
+        let mut earliest: BTreeMap<usize, Instant> = matching.into_iter().map(|n| (n, after)).collect();
+        earliest.extend(asked.iter().map(|&n| (n, after.min(trees[n].deployed_at().unwrap_or(Instant::EPOCH)))));
         let reads: Vec<_> =
             earliest.iter().map(|(&n, &after)| last_push(self.at, self.files, trees[n].stack_ref(), after)).collect();
         let (pushes, records) = tokio::join!(at_once(reads), self.records());
@@ -105,7 +105,7 @@ impl PushReader<'_> {
 }
 
 /// Returns the stack's last push `after` this time, if there is one. Tries again if the bucket does not answer.
-async fn last_push(at: Neighbourhood<'_>, files: &RunFiles, stack: StackRef, after: Millis) -> Option<Push> {
+async fn last_push(at: Neighbourhood<'_>, files: &RunFiles, stack: StackRef, after: Instant) -> Option<Push> {
     let read = || at.index.runs.last_push(at.bucket, files, &stack, after);
     let is_transient =
         |push: &Option<Push>| matches!(push, Some(Push { end: PushEnd::Unread(why), .. }) if why.run_result == RunResult::Error);

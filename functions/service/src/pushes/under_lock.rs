@@ -18,7 +18,7 @@ use crate::survey::Survey;
 pub(crate) async fn check_under_lock(at: Neighbourhood<'_>, survey: &Survey) -> Result<()> {
     let Neighbourhood { bucket, run, .. } = at;
     let Some(chosen_at) = start_of_sweep(&run.execution) else { return Ok(()) };
-    let after = chosen_at.saturating_sub(MOST_SKEW);
+    let after = chosen_at - MOST_SKEW;
     let reads: Vec<_> = survey.runs.stacks().map(|stack| last_push(at, &survey.runs, stack.clone(), after)).collect();
     if at_once(reads).await.iter().all(Option::is_none) {
         return Ok(());

@@ -10,7 +10,7 @@ use ebb_engine::restore::since::Since;
 use ebb_engine::restore::ways_back::{ForRestore, ListedData, WaysBack};
 use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_engine::stored::mark::Holder;
-use ebb_model::{Bucket, Result, Run, text};
+use ebb_model::{Bucket, Instant, Result, Run, text};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::leftovers::saved_rows;
 use ebb_store::marks::retained::ListedMarks;
@@ -41,7 +41,7 @@ pub(super) async fn add_facts(
         let object = bucket.get(&key.run_record(id)).await?;
         teardowns.extend(object.and_then(|object| migrate::run_record(&object.body).ok()));
     }
-    facts.torn_down_at = teardowns.iter().map(|record| record.at).min().unwrap_or(0);
+    facts.torn_down_at = teardowns.iter().map(|record| record.at).min().unwrap_or(Instant::EPOCH);
     if !ids.is_empty() && teardowns.len() == ids.len() {
         facts.empty = Some(life.comes_back_empty(&teardowns));
     }

@@ -5,6 +5,7 @@ mod for_restore;
 mod old_logs;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_engine::leftovers::Sort;
 use ebb_engine::marks::holder::Gone;
@@ -18,7 +19,7 @@ use ebb_engine::waves::{LeftoverFate, LeftoverFates, leftover_fates};
 use ebb_model::cdkd::history::{StateNow, end_of_last_life};
 use ebb_model::request::OnlyLeftovers;
 use ebb_model::text::count;
-use ebb_model::{Bucket, Code, RequestOption, Result, Run};
+use ebb_model::{Bucket, Code, Instant, RequestOption, Result, Run};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::cdkd::state_file;
 use ebb_store::leftovers::{adoptable, check_stack};
@@ -52,7 +53,7 @@ impl Forecaster<'_> {
             saved = Since::saved_among(&run.stack, &data, &spared);
         }
         let comeback = since.comeback(&run.stack, &list.entries, !saved.is_empty());
-        let deps = self.deps_at(0);
+        let deps = self.deps_at(Instant::EPOCH);
         let in_the_way = life.in_the_way();
         let freeing_run = with_options(run, &in_the_way);
         let mut logs = life.old_logs(comeback);
@@ -223,12 +224,14 @@ impl Freeing<'_> {
     async fn until_today(&self, at: Neighbourhood<'_>, around: &Around) -> Result<OnlyLeftovers> {
         let mut list = self.list.clone();
         at.note_failed_pushes(&mut list, &around.states).await?;
-        let mut latest = 0;
+        let mut latest = Instant::EPOCH;
         for entry in &list.entries {
             let file = adoptable::read(at.bucket, &at.run.key().sibling(entry.origin().0)).await?.unwrap_or_default();
-            latest = latest.max(entry.last_wanted()).max(file.retained_at(&entry.resource_type, &entry.physical_id).unwrap_or(0));
+            latest = latest
+                .max(entry.last_wanted())
+                .max(file.retained_at(&entry.resource_type, &entry.physical_id).unwrap_or(Instant::EPOCH));
         }
-        Ok(OnlyLeftovers::Before(latest + 1))
+        Ok(OnlyLeftovers::Before(latest + Duration::from_millis(1)))
     }
 
     /// Works out what the run of `at` would do with each leftover, without asking AWS. Fails if a guardrail refuses it.

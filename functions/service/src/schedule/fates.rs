@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_api::list::Next;
 use ebb_engine::sweep::select::Problem;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::id::nesting;
 use ebb_model::text::sentence;
 
@@ -16,7 +16,7 @@ pub(crate) struct Fates {
     /// The earliest deletion.
     deletions: BTreeMap<Subject, Next>,
     /// The first start of a scheduled teardown that may delete a subject, although a sweep would leave it.
-    risks: BTreeMap<Subject, Millis>,
+    risks: BTreeMap<Subject, Instant>,
     /// The subjects whose dates depend on what such a teardown does.
     undecided: BTreeSet<Subject>,
     /// The nested stacks that a schedule tears down without their parents.
@@ -24,7 +24,7 @@ pub(crate) struct Fates {
     /// Why each schedule that names a subject leaves it.
     reasons: BTreeMap<Subject, BTreeMap<String, Next>>,
     /// By schedule, the time from which it counts the age of each stack.
-    pushes: BTreeMap<String, BTreeMap<Subject, Millis>>,
+    pushes: BTreeMap<String, BTreeMap<Subject, Instant>>,
     /// Schedules that are off, or whose start would be refused.
     pub(crate) notes: Vec<String>,
     /// Set if a schedule may delete something, and Ebb could not find out. It is one of the notes.
@@ -62,7 +62,7 @@ impl Fates {
     }
 
     /// Notes that the schedule's teardown `at` this time may delete the subject. Only the first such time is remembered.
-    pub(super) fn may_delete(&mut self, subject: Subject, schedule: &str, at: Millis) {
+    pub(super) fn may_delete(&mut self, subject: Subject, schedule: &str, at: Instant) {
         self.risks.entry(subject).or_insert(at);
         self.note_once(schedule);
     }
@@ -105,7 +105,7 @@ impl Fates {
     }
 
     /// The time from which the schedule that deletes the stack counts its age.
-    pub(crate) fn last_push_at(&self, subject: &Subject) -> Option<Millis> {
+    pub(crate) fn last_push_at(&self, subject: &Subject) -> Option<Instant> {
         let Next::Scheduled { schedule, .. } = self.deletions.get(subject)? else { return None };
         self.pushes.get(schedule)?.get(subject).copied()
     }
@@ -122,7 +122,7 @@ impl Fates {
         self.doubt = Some(why);
     }
 
-    pub(super) fn is_deleted_by(&self, subject: &Subject, time: Millis) -> bool {
+    pub(super) fn is_deleted_by(&self, subject: &Subject, time: Instant) -> bool {
         self.deletions.get(subject).and_then(Next::deletes_at).is_some_and(|at| at <= time)
     }
 
@@ -145,7 +145,7 @@ impl Fates {
 
 /// Whether a teardown at `risk` may delete the subject before a schedule's date. The date of a notice stands, because people
 /// have got it by mail.
-fn comes_too_late(deletion: &Next, risk: Option<&Millis>) -> bool {
+fn comes_too_late(deletion: &Next, risk: Option<&Instant>) -> bool {
     matches!((deletion, risk), (Next::Scheduled { at, .. }, Some(risk)) if risk < at)
 }
 

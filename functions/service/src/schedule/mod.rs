@@ -7,7 +7,7 @@ mod timeline;
 mod when;
 
 use ebb_api::schedule::{ListedSchedule, Schedules, Settings, Starts};
-use ebb_model::{Millis, Result};
+use ebb_model::{Instant, Result};
 use ebb_render::schedule::running_sweep;
 pub use ebb_runtime::scheduler::{AwsScheduler, Found, Scheduler, StoredSchedule};
 pub(crate) use fates::Fates;
@@ -70,7 +70,7 @@ async fn listed(stored: StoredSchedule, problems_for: Option<&[String]>, deps: &
 }
 
 /// Fails if the schedule's start `at` this time would be refused. It looks only at the locations without a target role.
-async fn refusal(at: Millis, stored: &StoredSchedule, deps: &OverviewDeps) -> Result<()> {
+async fn refusal(at: Instant, stored: &StoredSchedule, deps: &OverviewDeps) -> Result<()> {
     let start = Start::at(at, &stored.definition, deps)?;
     start.check_guardrails(&deps.guardrails)?;
     start.choices(|location| location.target.is_none(), deps).await.map(drop)
@@ -85,7 +85,7 @@ pub(crate) async fn find(deps: &OverviewDeps) -> Result<Found> {
 }
 
 /// Returns the time of the schedule's next start, or `None` if it is disabled, or does not start again.
-pub(crate) fn next_start(stored: &StoredSchedule, now: Millis) -> Result<Option<Millis>> {
+pub(crate) fn next_start(stored: &StoredSchedule, now: Instant) -> Result<Option<Instant>> {
     if !stored.enabled {
         return Ok(None);
     }

@@ -1,6 +1,7 @@
 //! Checks a schedule before it is added, and says what its first start would choose, in every account that it names.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::history::HistoryRun;
 use ebb_api::list::LastTeardown;
@@ -13,7 +14,7 @@ use ebb_engine::sweep::terms::unmatched_everywhere;
 use ebb_engine::sweep::{Chosen, Location, Sweep};
 use ebb_model::text::count;
 use ebb_model::time::words::age;
-use ebb_model::{Millis, Result, RunResult, Scope, StackRef, text};
+use ebb_model::{Instant, Result, RunResult, Scope, StackRef, text};
 use ebb_render::list::last_teardown_in_short;
 use ebb_store::at_once;
 
@@ -32,7 +33,7 @@ type Failures = BTreeMap<StackRef, LastTeardown>;
 
 struct Checked {
     when: When,
-    at: Millis,
+    at: Instant,
     start: Start,
 }
 
@@ -47,7 +48,7 @@ fn checked(definition: &Definition, deps: &OverviewDeps) -> Result<Checked> {
     let (when, now) = (When::parse(&definition.expression, &definition.timezone)?, deps.services.clock.now());
     let first = match definition.first {
         Some(first) => first,
-        None if definition.waits_first => now + when.period().unwrap_or(0),
+        None if definition.waits_first => now + when.period().unwrap_or(Duration::ZERO),
         None => now,
     };
     let never =
@@ -97,7 +98,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
     if start.starts == Starts::Sweep {
         lines.push(format!("It chooses {}.", choice_in_words(&start.sweep.options, &start.sweep.locations)));
     }
-    if start.notice > 0 {
+    if !start.notice.is_zero() {
         lines.push(format!("It announces what it has chosen then, and deletes from {}.", when.show(at + start.notice)));
     }
     let before_count = start.sweep.options.scope().before_stack();
@@ -164,9 +165,9 @@ async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], 
 
 /// Returns the preview's line for a chosen stack, with its owner, its age, the data that it loses and its last teardown. `width`
 /// is that of the longest name, and `start` the time of the schedule's next start.
-fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
+fn line(one: &ChosenStack, width: usize, start: Instant) -> String {
     let owner = one.owner.as_ref().map(|owner| format!("owner {owner}"));
-    let old = one.last_push_at.or(one.deployed_at).map(|at| format!("{} old by then", age(start.saturating_sub(at))));
+    let old = one.last_push_at.or(one.deployed_at).map(|at| format!("{} old by then", age(start - at)));
     let lost = (!one.lost_data.is_empty()).then(|| format!("loses the data of {}", one.lost_data.join(", ")));
     let facts: Vec<String> = [owner, old, lost, one.last_teardown.clone()].into_iter().flatten().collect();
     format!("  {}", text::display(&format!("{:width$}  {}  {}  {}", one.stack, one.region, one.account, facts.join("; "))))

@@ -1,19 +1,21 @@
 //! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
 
+use std::time::Duration;
+
 use ebb_api::schedule::{Definition, Starts, refuse_confirmations};
 use ebb_engine::guardrails::Guardrails;
 use ebb_engine::sweep::select::ByItself;
 use ebb_engine::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::id::nesting;
-use ebb_model::{Millis, Request, Result, RunResult, Scope, text};
+use ebb_model::{Instant, Request, Result, RunResult, Scope, text};
 
 use crate::forecast::{Choice, Forecaster};
 use crate::overview::OverviewDeps;
 use crate::sweep::authorize::check_terms;
 
 /// Scheduler starts within the minute.
-const PRECISION: Millis = 60_000;
+const PRECISION: Duration = Duration::from_mins(1);
 /// What a person reads about a schedule for which [`Start::may_delete`] is true.
 pub(super) const MAY_DELETE_MORE: &str =
     "may delete more than Ebb can forecast: only a dry run of its input shows what it deletes";
@@ -22,14 +24,14 @@ pub(super) struct Start {
     pub(super) starts: Starts,
     pub(super) sweep: Sweep,
     /// The time between the start and the first delete.
-    pub(super) notice: Millis,
+    pub(super) notice: Duration,
     request: Option<Request>,
 }
 
 impl Start {
     /// Builds the start of a schedule `at` this time from its input, and fails if that is not valid in a schedule. Ages and dates
     /// are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
-    pub(super) fn at(at: Millis, definition: &Definition, deps: &OverviewDeps) -> Result<Start> {
+    pub(super) fn at(at: Instant, definition: &Definition, deps: &OverviewDeps) -> Result<Start> {
         let starts = definition.starts.unwrap_or_else(|| Starts::from_input(&definition.input));
         let latest = at + lateness(definition);
         let execution = format!("{}:forecast", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
@@ -37,7 +39,7 @@ impl Start {
         refuse_plan(&definition.input)?;
         if starts == Starts::Sweep {
             let sweep = Sweep::begin(SweepRequest::parse(&definition.input)?, &execution, latest, prefix)?;
-            let notice = sweep.notice_until.map_or(0, |until| until - latest);
+            let notice = sweep.notice_until.map_or(Duration::ZERO, |until| until - latest);
             return Ok(Start { starts, sweep, notice, request: None });
         }
         let request = Request::parse(&definition.input)?;
@@ -58,7 +60,7 @@ impl Start {
             locations: vec![Location { target, bucket, prefix, select, bucket_location: None }],
             ..Sweep::default()
         };
-        Ok(Start { starts, sweep, notice: 0, request: Some(request) })
+        Ok(Start { starts, sweep, notice: Duration::ZERO, request: Some(request) })
     }
 
     /// Fails if the guardrails refuse every start, whichever stacks exist by then. A pause ends, so it does not count.
@@ -130,8 +132,8 @@ impl Start {
 }
 
 /// How long after its time a start can come.
-pub(crate) fn lateness(definition: &Definition) -> Millis {
-    definition.window_minutes.min(1_440) * 60_000 + PRECISION
+pub(crate) fn lateness(definition: &Definition) -> Duration {
+    Duration::from_mins(definition.window_minutes.min(1_440)) + PRECISION
 }
 
 /// Fails if a schedule's input has a `plan`, because each start has its own stacks.

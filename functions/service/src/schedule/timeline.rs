@@ -8,6 +8,7 @@
 //! rehearsed twice: first as if it deleted nothing, then as if it deleted all. A date on which these differ is not known.
 
 use std::collections::BTreeSet;
+use std::ops::Bound;
 use std::pin::Pin;
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use ebb_api::list::Next;
 use ebb_engine::sweep::select::{ByItself, Problem};
 use ebb_engine::sweep::{Location, Sweep};
 use ebb_model::time::words::in_utc;
-use ebb_model::{ListedObject, Millis, Result, RunError, RunResult, Scope, StackRef, text};
+use ebb_model::{Instant, ListedObject, Result, RunError, RunResult, Scope, StackRef, text};
 
 use super::fates::{Fates, left_because};
 use super::start::{Start, lateness};
@@ -26,9 +27,9 @@ use crate::overview::site::Site;
 use crate::sweep::announced::Announcement;
 
 /// No further start is rehearsed after this time. The function has a minute.
-const MAX_TIME: Millis = 20_000;
+const MAX_TIME: Duration = Duration::from_secs(20);
 /// A start that is being rehearsed is given up when the call has taken this time.
-const LONGEST: Millis = 45_000;
+const LONGEST: Duration = Duration::from_secs(45);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Subjects {
@@ -40,14 +41,14 @@ pub(crate) struct Timeline<'a> {
     pub(crate) rehearsal: Rehearsal<'a>,
     pub(crate) fates: Fates,
     /// What is chosen and not yet removed, each with the time of its teardown.
-    leaving: Vec<(Millis, Subject)>,
+    leaving: Vec<(Instant, Subject)>,
     /// The times of all teardowns.
-    teardowns: BTreeSet<Millis>,
-    ends_of_keeps: BTreeSet<Millis>,
+    teardowns: BTreeSet<Instant>,
+    ends_of_keeps: BTreeSet<Instant>,
     /// Whether a scheduled teardown deletes all that it may delete.
     assumes_most: bool,
     /// When the function got its question.
-    began: Millis,
+    began: Instant,
     site: &'a Site,
     deps: &'a OverviewDeps,
 }
@@ -57,9 +58,9 @@ struct Track<'a> {
     stored: &'a StoredSchedule,
     name: String,
     locations: Vec<Location>,
-    first: Millis,
+    first: Instant,
     /// The last start that was rehearsed.
-    last: Option<Millis>,
+    last: Option<Instant>,
     /// What a later start may still choose.
     dues: Vec<Due>,
     backlog: Backlog,
@@ -73,7 +74,7 @@ impl<'a> Timeline<'a> {
     pub(crate) fn new(
         objects: &[ListedObject],
         only: Option<&BTreeSet<StackRef>>,
-        began: Millis,
+        began: Instant,
         site: &'a Site,
         deps: &'a OverviewDeps,
     ) -> Self {
@@ -139,7 +140,7 @@ impl<'a> Timeline<'a> {
         schedules: &Result<Found>,
         subjects: Subjects,
         wanted: Option<&BTreeSet<Subject>>,
-        deadline: Millis,
+        deadline: Instant,
     ) {
         let mut tracks = Vec::new();
         match schedules {
@@ -177,11 +178,11 @@ impl<'a> Timeline<'a> {
     }
 
     fn time_left(&self) -> Duration {
-        Duration::from_millis((self.began + LONGEST).saturating_sub(self.deps.services.clock.now()))
+        self.began + LONGEST - self.deps.services.clock.now()
     }
 
     /// Whether no start from `at` on can change the fate of a `wanted` subject.
-    fn are_settled(&self, wanted: &BTreeSet<Subject>, at: Millis, tracks: &[Track<'_>]) -> bool {
+    fn are_settled(&self, wanted: &BTreeSet<Subject>, at: Instant, tracks: &[Track<'_>]) -> bool {
         let open: BTreeSet<&Subject> = wanted.iter().filter(|subject| !self.fates.is_deleted_by(subject, at)).collect();
         // Only its first start tells what a schedule may choose.
         let may_choose = |track: &Track<'_>| track.last.is_none() || track.dues.iter().any(|due| open.contains(&due.subject));
@@ -236,24 +237,24 @@ impl<'a> Timeline<'a> {
     }
 
     /// The next start to rehearse, and the number of its track.
-    fn earliest(&self, tracks: &[Track<'_>]) -> Option<(Millis, usize)> {
+    fn earliest(&self, tracks: &[Track<'_>]) -> Option<(Instant, usize)> {
         tracks.iter().enumerate().filter_map(|(n, track)| Some((self.next_start(track)?, n))).min()
     }
 
     /// The first start after something has become due. What is due already may wait for a keep to expire, or for a teardown.
-    fn next_start(&self, track: &Track<'_>) -> Option<Millis> {
+    fn next_start(&self, track: &Track<'_>) -> Option<Instant> {
         let Some(last) = track.last else { return Some(track.first) };
         let (judged, late) = (track.judged_until(), lateness(&track.stored.definition));
-        let mut changes: Vec<Millis> = track.dues.iter().filter(|due| due.at > judged).map(|due| due.at - late).collect();
+        let mut changes: Vec<Instant> = track.dues.iter().filter(|due| due.at > judged).map(|due| due.at - late).collect();
         if changes.len() < track.dues.len() {
-            changes.extend(self.ends_of_keeps.range(judged + 1..).next().map(|end| end - late));
-            changes.extend(self.teardowns.range(last..).next().map(|teardown| teardown + 1));
+            changes.extend(self.ends_of_keeps.range((Bound::Excluded(judged), Bound::Unbounded)).next().map(|end| *end - late));
+            changes.extend(self.teardowns.range(last..).next().map(|teardown| *teardown + Duration::from_millis(1)));
         }
         super::next_start(track.stored, changes.into_iter().min()?).ok()?
     }
 
     /// Removes what is torn down before `at`, rehearses the start of track `n` at that time, and records its verdicts.
-    async fn rehearse(&mut self, at: Millis, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {
+    async fn rehearse(&mut self, at: Instant, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {
         // A teardown takes time, so a start at the same moment still finds its stack.
         let mut gone: Vec<Subject> = self.leaving.extract_if(.., |(time, _)| *time < at).map(|(_, subject)| subject).collect();
         gone.sort();
@@ -282,7 +283,7 @@ impl<'a> Timeline<'a> {
     fn record(
         &mut self,
         Round { verdicts, refusal: round_refusal, .. }: Round,
-        at: Millis,
+        at: Instant,
         start: &Start,
         track: &mut Track<'_>,
     ) {
@@ -313,7 +314,7 @@ impl<'a> Timeline<'a> {
         for (subject, verdict) in verdicts {
             let reason = match (verdict, refusal) {
                 (RehearsedFate::Chosen, None) => {
-                    let (teardown, announced_at) = (at + start.notice, (start.notice > 0).then_some(at));
+                    let (teardown, announced_at) = (at + start.notice, (!start.notice.is_zero()).then_some(at));
                     let is_earliest = self.rehearsal.hides_lists();
                     self.delete(
                         subject,
@@ -346,13 +347,13 @@ impl<'a> Timeline<'a> {
     }
 
     /// Records the subject's deletion among the fates, and hides it from the starts after `at`.
-    fn delete(&mut self, subject: Subject, at: Millis, deletion: Next) {
+    fn delete(&mut self, subject: Subject, at: Instant, deletion: Next) {
         self.remove_at(subject.clone(), at);
         self.fates.deletes(subject, deletion);
     }
 
     /// Hides the subject from the starts after `at`, without recording a fate.
-    fn remove_at(&mut self, subject: Subject, at: Millis) {
+    fn remove_at(&mut self, subject: Subject, at: Instant) {
         self.teardowns.insert(at);
         self.leaving.push((at, subject));
     }
@@ -385,7 +386,7 @@ async fn within<T>(time: Duration, work: impl Future<Output = Result<T>>) -> Res
 impl Track<'_> {
     /// The lists with something that is due at `now`. What has become due since the last start needs a new verdict, so its list
     /// leaves the backlog.
-    fn due_lists(&mut self, now: Millis) -> BTreeSet<StackRef> {
+    fn due_lists(&mut self, now: Instant) -> BTreeSet<StackRef> {
         let judged = self.judged_until();
         let mut lists = BTreeSet::new();
         for due in self.dues.iter().filter(|due| due.at <= now) {
@@ -398,7 +399,7 @@ impl Track<'_> {
     }
 
     /// The time with which its last start has compared ages and keeps.
-    fn judged_until(&self) -> Millis {
-        self.last.unwrap_or(0) + lateness(&self.stored.definition)
+    fn judged_until(&self) -> Instant {
+        self.last.unwrap_or(Instant::EPOCH) + lateness(&self.stored.definition)
     }
 }

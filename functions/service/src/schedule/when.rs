@@ -1,15 +1,17 @@
 //! When a schedule of EventBridge Scheduler starts next.
 
+use std::time::Duration;
+
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
 use ebb_model::time::words::in_utc;
-use ebb_model::{Millis, Result, RunError, RunResult, text};
+use ebb_model::time::{days, rounded_up};
+use ebb_model::{Instant, Result, RunError, RunResult, text};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
 const FORMS: &str = "Write cron(0 22 ? * MON-FRI *), rate(1 day) or at(2027-01-31T18:00:00)";
-const MINUTE: Millis = 60_000;
 /// More starts than a change of the clocks can skip or repeat.
 const MAX_SKIPPED: usize = 200;
 
@@ -20,7 +22,7 @@ pub(super) struct When {
 
 enum Times {
     Cron(Box<Cron>),
-    Rate(Millis),
+    Rate(Duration),
     At(DateTime),
 }
 
@@ -41,39 +43,41 @@ impl When {
     }
 
     /// The time between two starts of a rate.
-    pub(super) fn period(&self) -> Option<Millis> {
+    pub(super) fn period(&self) -> Option<Duration> {
         if let Times::Rate(period) = self.times { Some(period) } else { None }
     }
 
     /// The first start from `now` on. No start is before `first`, and a rate counts from it.
-    pub(super) fn next(&self, now: Millis, first: Millis) -> Option<Millis> {
-        // No calendar has a later time, and sums with it could overflow.
-        let from = Some(now.max(first)).filter(|from| *from < Timestamp::MAX.as_millisecond().unsigned_abs())?;
+    pub(super) fn next(&self, now: Instant, first: Instant) -> Option<Instant> {
+        // No calendar has a later time.
+        let from = Some(now.max(first)).filter(|from| *from < Instant::MAX)?;
         match &self.times {
-            Times::Rate(period) => first.checked_add((from - first).div_ceil(*period).checked_mul(*period)?),
+            Times::Rate(period) => {
+                let start = first + Duration::from_secs(rounded_up(from - first, *period) * period.as_secs());
+                (start < Instant::MAX).then_some(start)
+            }
             Times::At(time) => self.instant(*time).filter(|at| *at >= now),
             Times::Cron(cron) => {
                 // The search leaves out the second in which it begins.
-                let local = self.zone.to_datetime(Timestamp::from_second(i64::try_from(from / 1000).ok()? - 1).ok()?);
+                let local = self.zone.to_datetime(Timestamp::from_second(from.timestamp().as_second() - 1).ok()?);
                 cron.iter_after(local).take(MAX_SKIPPED).filter_map(|time| self.instant(time)).find(|at| *at >= from)
             }
         }
     }
 
     /// Formats a time in UTC and in the schedule's zone: `Sun, 31 Jan 2027 at 21:00 UTC (22:00 in Europe/Berlin)`.
-    pub(super) fn show(&self, at: Millis) -> String {
-        let instant = i64::try_from(at).ok().and_then(|at| Timestamp::from_millisecond(at).ok()).unwrap_or(Timestamp::MAX);
+    pub(super) fn show(&self, at: Instant) -> String {
         match self.zone.iana_name().filter(|zone| *zone != "UTC") {
-            Some(zone) => format!("{} ({} in {zone})", in_utc(at), self.zone.to_datetime(instant).strftime("%H:%M")),
+            Some(zone) => format!("{} ({} in {zone})", in_utc(at), self.zone.to_datetime(at.timestamp()).strftime("%H:%M")),
             None => in_utc(at),
         }
     }
 
-    /// Converts a time in the schedule's zone to milliseconds, or returns `None` if it does not exist there. Scheduler skips a
+    /// Converts a time in the schedule's zone to an instant, or returns `None` if it does not exist there. Scheduler skips a
     /// time that the clocks skip, and starts once at a time that they repeat.
-    fn instant(&self, time: DateTime) -> Option<Millis> {
+    fn instant(&self, time: DateTime) -> Option<Instant> {
         let at = self.zone.to_timestamp(time).ok().filter(|at| self.zone.to_datetime(*at) == time)?;
-        at.as_millisecond().try_into().ok()
+        Instant::from_timestamp(at)
     }
 }
 
@@ -95,16 +99,16 @@ fn cron(fields: &str) -> Result<Times, String> {
         .map_err(|error| format!("cannot be read ({})", text::display(&error.to_string())))
 }
 
-/// Parses a rate such as `2 hours` into milliseconds, or returns `None` unless it is a positive number of minutes, hours or days.
-fn period(rate: &str) -> Option<Millis> {
+/// Parses a rate such as `2 hours`, or returns `None` unless it is a positive number of minutes, hours or days.
+fn period(rate: &str) -> Option<Duration> {
     let [number, unit] = rate.split_whitespace().collect::<Vec<&str>>()[..] else { return None };
     let unit = match unit {
-        "minute" | "minutes" => MINUTE,
-        "hour" | "hours" => 60 * MINUTE,
-        "day" | "days" => 24 * 60 * MINUTE,
+        "minute" | "minutes" => Duration::from_mins(1),
+        "hour" | "hours" => Duration::from_hours(1),
+        "day" | "days" => days(1),
         _ => return None,
     };
-    number.parse::<u32>().ok().filter(|number| *number > 0).map(|number| Millis::from(number) * unit)
+    number.parse::<u32>().ok().filter(|number| *number > 0).map(|number| number * unit)
 }
 
 fn invalid(message: String) -> RunError {
@@ -115,8 +119,8 @@ fn invalid(message: String) -> RunError {
 mod tests {
     use super::*;
 
-    fn at(time: &str) -> Millis {
-        time.parse::<Timestamp>().unwrap().as_millisecond() as Millis
+    fn at(time: &str) -> Instant {
+        Instant::from_timestamp(time.parse::<Timestamp>().unwrap()).unwrap()
     }
 
     #[test]
@@ -140,7 +144,7 @@ mod tests {
             ("at(2027-01-31T18:00:00)", "Asia/Tokyo", "2026-12-25T00:00Z", Some("2027-01-31T09:00Z")),
             ("at(2026-01-31T18:00:00)", "", "2026-12-25T00:00Z", None),
         ] {
-            assert_eq!(When::parse(expression, zone).unwrap().next(at(now), 0), next.map(at), "{expression} {zone}");
+            assert_eq!(When::parse(expression, zone).unwrap().next(at(now), Instant::EPOCH), next.map(at), "{expression} {zone}");
         }
     }
 

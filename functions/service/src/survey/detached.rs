@@ -11,7 +11,7 @@ use ebb_engine::{Guardrails, Node, RunRecord, Status};
 use ebb_model::cause::refusal::Choice;
 use ebb_model::cdkd::history::PastRun;
 use ebb_model::id::nesting;
-use ebb_model::{Millis, Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
+use ebb_model::{Instant, Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::cdkd::state_file::StateFile;
 use ebb_store::marks::retained::{ListedMarks, Unwritten};
@@ -90,7 +90,7 @@ pub(crate) async fn events_before_move(at: Neighbourhood<'_>, files: &Files, own
         return Ok(None);
     }
     let parent = earlier.sibling(nesting::root_of(&earlier.stack));
-    Ok(Some(Events::until(at.bucket, &parent, file.deployed_at.unwrap_or(Millis::MAX)).await?))
+    Ok(Some(Events::until(at.bucket, &parent, file.deployed_at.unwrap_or(Instant::MAX)).await?))
 }
 
 /// Adds to the reason of each retained nested stack the name under which a person finds it after the teardown. `inside` has the

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ebb_engine::sweep::{Chosen, Selection, Sweep, SweepRequest, Tree};
 use ebb_engine::{Guardrails, migrate};
 use ebb_model::aws::Services;
-use ebb_model::{Bucket, Millis, Result, RunError};
+use ebb_model::{Bucket, Instant, Result, RunError};
 use ebb_store::try_at_once;
 
 /// The sweeps of these executions, without dry runs and requests that are not valid.
@@ -44,7 +44,7 @@ pub struct Announcement {
     pub name: String,
     pub sweep: Sweep,
     /// When its notice ends. After that, the sweep deletes each stack when its turn comes.
-    pub until: Millis,
+    pub until: Instant,
     /// Those under the prefix that was asked for.
     pub stacks: Vec<Chosen>,
     /// Those under other prefixes.
@@ -95,7 +95,7 @@ impl Announcement {
     }
 
     /// Says whether it has named this stack, with the same times at which its states were `written`.
-    fn names(&self, stack: &str, region: &str, written: &BTreeMap<String, Option<Millis>>) -> bool {
+    fn names(&self, stack: &str, region: &str, written: &BTreeMap<String, Option<Instant>>) -> bool {
         self.stacks.iter().any(|row| row.stack == stack && row.region == region && row.written == *written)
     }
 }

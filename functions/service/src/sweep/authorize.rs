@@ -8,7 +8,7 @@ use ebb_engine::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, Se
 use ebb_engine::sweep::request::refuse_overlap;
 use ebb_engine::sweep::{Chosen, OVER_TOTAL_LIMIT, Selection, Sweep, SweepRequest};
 use ebb_model::request::{MAX_STACKS, is_first_hand, refuse_name_of_dry_run};
-use ebb_model::{Execution, FailState, Millis, Refusal, Result, RunError, RunResult, text};
+use ebb_model::{Execution, FailState, Instant, Refusal, Result, RunError, RunResult, text};
 use ebb_render::command::{Ebb, Verb};
 use ebb_render::mail::{Announced, announce};
 use ebb_runtime::Failure;
@@ -45,7 +45,7 @@ pub(crate) async fn check(execution_arn: &str, deps: &PlannerDeps) -> Result<Swe
 
 /// Builds the sweep of an execution, and checks it against the guardrails that need no state. A sweep with a notice remembers the
 /// schedule that has started it.
-async fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &PlannerDeps) -> Result<Sweep> {
+async fn authorized(input: &str, execution_arn: &str, started_at: Instant, deps: &PlannerDeps) -> Result<Sweep> {
     let request = match SweepRequest::parse(input) {
         Ok(request) => request,
         Err(invalid) => return Err(naming_its_schedule(invalid, input, execution_arn, deps).await),

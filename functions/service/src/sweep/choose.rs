@@ -9,7 +9,7 @@ use ebb_engine::sweep::payload::{SelectRequest, Selected};
 use ebb_engine::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_engine::sweep::{BucketLocation, Location, Selection, Sweep, Tree};
 use ebb_engine::waves::LeftoverFates;
-use ebb_model::{Bucket, Caller, Millis, Result, RunResult, Scope, StackRef, WarningKind};
+use ebb_model::{Bucket, Caller, Instant, Result, RunResult, Scope, StackRef, WarningKind};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged;
 use ebb_store::bucket::if_unchanged::ChangeError;
@@ -71,7 +71,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &PlannerDeps) -> Result<(BucketLo
         return Ok((bucket_location, selection));
     }
     let choice = Box::pin(examine(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps));
-    let spent = deps.services.clock.now().saturating_sub(began);
+    let spent = deps.services.clock.now() - began;
     let selection = super::leftovers::in_time(sweep, spent, choice).await?.selection;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
@@ -152,7 +152,7 @@ pub(crate) async fn examine(
         selection.warn(WarningKind::NotDeleted, warning);
     }
     if purpose == Purpose::Preview {
-        for n in pick(&trees, &location.select, Millis::MAX).0 {
+        for n in pick(&trees, &location.select, Instant::MAX).0 {
             let is_too_old = trees[n].facts.as_ref().is_ok_and(|facts| facts.may_hide_protection && facts.resources > 0);
             if is_too_old && deps.guardrails.check_stack(&trees[n].stack).is_ok() {
                 selection.may_hide_protection.push(trees[n].stack.clone());

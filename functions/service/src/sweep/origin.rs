@@ -2,7 +2,7 @@
 
 use ebb_api::schedule::{Stamp, Starts};
 use ebb_engine::sweep::origin::{Origin, ScheduleNow};
-use ebb_model::{Millis, Result};
+use ebb_model::{Instant, Result};
 use ebb_runtime::scheduler::{Scheduler, StoredSchedule};
 use ebb_store::bucket::retry::retry_transient;
 
@@ -24,7 +24,7 @@ pub(crate) async fn that_started(input: &str, starts: Starts, deps: &PlannerDeps
 
 /// Returns what a sweep remembers of its schedule, to see later whether someone has changed it. `until` is the end of the sweep's
 /// notice.
-pub(crate) fn origin(schedule: &StoredSchedule, until: Millis) -> Origin {
+pub(crate) fn origin(schedule: &StoredSchedule, until: Instant) -> Origin {
     let is_last_start = schedule.definition.expression.starts_with("at(") || schedule.last.is_some_and(|last| last <= until);
     Origin::new(&schedule.group, &schedule.name, &schedule.definition.input, schedule.deletes_itself && is_last_start)
 }

@@ -3,7 +3,7 @@
 use ebb_engine::sweep::previews::{InUse, Previews};
 use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::{Bucket, Clock, Millis, Refusal, Result, RunError, StackKey, StackRef};
+use ebb_model::{Bucket, Clock, Instant, Refusal, Result, RunError, StackKey, StackRef};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::keeps::check_kept_among;
 use ebb_store::lock::is_held_by_other;
@@ -16,7 +16,7 @@ pub(crate) struct PreviewReader<'a> {
     pub(crate) prefix: &'a str,
     pub(crate) select: &'a Select,
     /// When the sweep began.
-    pub(crate) began: Millis,
+    pub(crate) began: Instant,
     /// The stacks for which the listing shows a lock.
     pub(crate) locked: &'a [StackRef],
 }

@@ -11,7 +11,7 @@ use ebb_engine::migrate;
 use ebb_engine::stack_order::group::{Group, GroupRow};
 use ebb_engine::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_engine::sweep::{Location, Sweep};
-use ebb_model::{Bucket, Millis, Result, RunError, RunResult, Scope, StackKey};
+use ebb_model::{Bucket, Instant, Result, RunError, RunResult, Scope, StackKey};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged;
 use ebb_store::bucket::if_unchanged::ChangeError;
@@ -190,7 +190,7 @@ async fn check_unchanged(
     prefix: &str,
     bucket: &dyn Bucket,
     deps: &PlannerDeps,
-) -> Result<BTreeMap<String, Option<Millis>>> {
+) -> Result<BTreeMap<String, Option<Instant>>> {
     let clock = &*deps.services.clock;
     let mut trimmed = BTreeMap::new();
     let root = StackKey::new(prefix, &row.stack, &row.region);

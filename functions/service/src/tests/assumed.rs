@@ -1,5 +1,7 @@
 //! A dry run with `afterPlans` shows what the teardown does after those of the earlier stacks.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, TaskOutcome};
 use ebb_model::{Code, Preflight, Run, run_id};
@@ -15,7 +17,7 @@ const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:login
 
 /// The check finds a resource `Full` guarded.
 async fn plan(fixture: &Fixture, stack: &str, options: &Value, after: Option<&RunRecord>) -> RunRecord {
-    fixture.wait(1).await;
+    fixture.wait(Duration::from_millis(1)).await;
     let (run, timestamp) = (run(stack, REGION, options.clone()), fixture.deps.services.clock.now());
     let after_plans = after.iter().map(|plan| format!("{REGION}/{}/{}", plan.run.stack, plan.run.run_id)).collect();
     let run = Run { dry_run: true, timestamp, run_id: run_id(&run.execution, timestamp), after_plans, ..run };

@@ -1,9 +1,11 @@
 //! A teardown that names a dry run in `plan` deletes no more than that shows.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, Status, TaskOutcome, TaskResult};
 use ebb_model::aws::BucketErrorKind;
-use ebb_model::{Code, Preflight, Refusal, Run, RunResult, run_id};
+use ebb_model::{Code, Instant, Preflight, Refusal, Run, RunResult, run_id};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, state};
@@ -33,13 +35,13 @@ pub(super) struct World<'a> {
     /// Only its delete finds it protected.
     pub(super) protected_last: Option<&'a str>,
     /// When AWS created these, if it is after the first deployment.
-    pub(super) created: Option<(&'a str, u64)>,
+    pub(super) created: Option<(&'a str, Instant)>,
     pub(super) goes_meanwhile: Option<&'a str>,
 }
 
 /// A whole run of the stack `S`. Every delete succeeds.
 pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) -> RunRecord {
-    fixture.wait(1_000).await;
+    fixture.wait(Duration::from_secs(1)).await;
     let mut run = run("S", REGION, request.clone());
     run.timestamp = fixture.deps.services.clock.now();
     run.run_id = run_id(&run.execution, run.timestamp);
@@ -256,9 +258,9 @@ async fn a_table_that_a_later_deployment_made_again_under_its_name_refuses() {
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
     deploy(&fixture, "S", rows.clone());
     let plan = dry_run(&fixture, json!({}), World::default()).await;
-    fixture.wait(3_600_000).await;
+    fixture.wait(Duration::from_hours(1)).await;
     let world = World { created: Some(("S/Orders", fixture.deps.services.clock.now())), ..World::default() };
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
     deploy(&fixture, "S", rows);
     assert_refused(&bound(&fixture, &plan, json!({}), world).await, Refusal::BeyondPlan, "Orders is another resource now");
@@ -393,7 +395,7 @@ async fn a_plan_ends_when_the_state_of_its_stack_is_deleted() {
         let fixture = Fixture::new();
         deploy(&fixture, "S", photos.clone());
         let plan = dry_run(&fixture, options.clone(), World::default()).await;
-        fixture.wait(1_000).await;
+        fixture.wait(Duration::from_secs(1)).await;
         let state = plan.run.key().state();
         if by == "Ebb" {
             assert_eq!(deleted(&bound(&fixture, &plan, options.clone(), World::default()).await), ["Photos"]);

@@ -1,6 +1,8 @@
+use std::time::Duration;
+
 use ebb_api::payload::PlannerRequest;
 use ebb_engine::keeps::Kept;
-use ebb_model::{BucketErrorKind, Execution, RunResult, run_id};
+use ebb_model::{BucketErrorKind, Execution, Instant, RunResult, run_id};
 use serde_json::{Value, json};
 
 use crate::check::{CheckAnswer, CheckNext};
@@ -384,7 +386,7 @@ async fn a_state_with_another_last_modified_than_expected_is_refused() {
         request
     };
     let answer = fixture.check(expecting(written, false)).await;
-    assert_eq!((answer.next, answer.run.unwrap().expected_last_modified), (CheckNext::Lock, Some(written)));
+    assert_eq!((answer.next, answer.run.unwrap().expected_last_modified), (CheckNext::Lock, Some(Instant::from_millis(written))));
     for dry in [false, true] {
         for other in [written - 1, written + 1, 0] {
             let message = refused(&fixture.check(expecting(other, dry)).await, RunResult::Refused);
@@ -453,7 +455,7 @@ async fn a_stack_that_a_person_keeps_is_refused_until_the_date() {
     fixture.put_lock(&run.key(), &run, None);
     let keep = |until| fixture.put(&run.key().kept(), &json!(Kept::new(until, "Ana", "load test", T)).to_string());
 
-    keep(T + 1000);
+    keep(T + Duration::from_secs(1));
     for request in [teardown("EdgeNetwork", "us-east-1"), json!({"stack": "EdgeNetwork", "dryRun": true})] {
         let message = refused(&fixture.check(request).await, RunResult::Refused);
         assert!(message.starts_with("Kept: EdgeNetwork is kept until Sat, 6 Dec 2025 at 05:46 UTC. Ana gave"), "{message}");

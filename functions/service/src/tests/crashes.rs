@@ -1,8 +1,9 @@
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_api::payload::PlanNext;
 use ebb_engine::{Status, TaskOutcome};
-use ebb_model::{Bucket, BucketErrorKind, Code, Put, Run, RunResult, When};
+use ebb_model::{Bucket, BucketErrorKind, Code, Instant, Put, Run, RunResult, When};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -36,7 +37,7 @@ async fn a_state_that_was_not_written_is_written_by_the_next_plan() {
         if cold {
             fixture.cold();
         }
-        fixture.wait(20_000).await;
+        fixture.wait(Duration::from_secs(20)).await;
         let answer = fixture.plan(&request).await;
         assert_eq!((answer.next, answer.step), (PlanNext::Wave, 3));
         assert_eq!(fixture.record(&run), claimed);
@@ -97,7 +98,7 @@ async fn of_two_calls_at_the_same_time_the_slower_one_returns_the_answer_of_the_
             if cold {
                 fixture.cold();
             }
-            fixture.wait(5_000).await;
+            fixture.wait(Duration::from_secs(5)).await;
             assert_eq!(fixture.plan_value(&request).await, fast, "first plan {first_plan}, cold {cold}");
             assert_eq!(fixture.everything(), after);
         }
@@ -235,5 +236,5 @@ async fn the_newest_state_of_a_run_says_when_the_stack_was_deployed() {
     }
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
     Segment::new(&fixture, run.clone()).plan().await;
-    assert_eq!(fixture.record(&run).deployed_at, 900_000);
+    assert_eq!(fixture.record(&run).deployed_at, Instant::from_millis(900_000));
 }

@@ -1,6 +1,7 @@
 use ebb_engine::stored::record::Ended;
 use ebb_engine::{Graph, waves};
-use ebb_model::{BucketErrorKind, Run, RunResult};
+use ebb_model::time::days;
+use ebb_model::{BucketErrorKind, Instant, Run, RunResult};
 use serde_json::{Value, json};
 
 use crate::check::{CheckAnswer, CheckNext};
@@ -69,7 +70,7 @@ async fn a_stack_in_another_region_is_not_gone() {
 #[tokio::test(start_paused = true)]
 async fn the_step_for_a_region_in_which_ebb_has_deleted_the_stack_can_be_repeated() {
     let fixture = Fixture::new();
-    let lock = json!({"owner": "jo@host:1", "timestamp": 5, "expiresAt": 2 * T, "operation": "deploy"}).to_string();
+    let lock = json!({"owner": "jo@host:1", "timestamp": 5, "expiresAt": T + days(20_000), "operation": "deploy"}).to_string();
     fixture.put("cdkd/Preview-101/eu-west-1/state.json", NETWORK);
     fixture.put("cdkd/Preview-101/eu-west-1/lock.json", &lock);
     fixture.put("cdkd/Preview-101~Child/eu-west-1/state.json", NETWORK);
@@ -90,16 +91,16 @@ async fn the_step_for_a_region_in_which_ebb_has_deleted_the_stack_can_be_repeate
 #[tokio::test(start_paused = true)]
 async fn a_stack_whose_first_deployment_runs_is_not_gone() {
     let fixture = Fixture::new();
-    let lock = |owner: &str, end: u64| {
+    let lock = |owner: &str, end: Instant| {
         let lock = json!({"owner": owner, "timestamp": 5, "expiresAt": end, "operation": "deploy"});
         fixture.put("cdkd/Preview-101/us-east-1/lock.json", &lock.to_string())
     };
-    lock("jo@host:1", 2 * T);
+    lock("jo@host:1", T + days(20_000));
     assert_eq!(fixture.check(request(json!({}))).await.next, CheckNext::Lock);
     for more in [json!({"region": "eu-west-1"}), json!({"dryRun": true})] {
         assert_eq!(end(&fixture.check(request(more)).await).0, "LockHeld");
     }
-    for (owner, until) in [("jo@host:1", 5), ("ebb@1:us-east-1/ebb-teardown/first", 2 * T)] {
+    for (owner, until) in [("jo@host:1", Instant::from_millis(5)), ("ebb@1:us-east-1/ebb-teardown/first", T + days(20_000))] {
         lock(owner, until);
         assert_eq!(end(&fixture.check(request(json!({}))).await).0, "NothingToDo", "{owner}");
     }

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::TaskOutcome;
 use serde_json::{Value, json};
@@ -26,7 +28,7 @@ async fn a_resource_stays_in_the_state_until_its_delete_has_succeeded() {
     // It leaves the state only after the delete has succeeded.
     for outcome in [TaskOutcome::InProgress, TaskOutcome::Deleted] {
         loop {
-            fixture.wait(segment.answer.as_ref().and_then(|answer| answer.seconds).unwrap_or(1) * 1000).await;
+            fixture.wait(Duration::from_secs(segment.answer.as_ref().and_then(|answer| answer.seconds).unwrap_or(1))).await;
             let out = segment.answer.iter().flat_map(|answer| &answer.tasks).any(|task| task.id.ends_with("/PagingAlarm26"));
             segment.all(TaskOutcome::Failed, &[("PagingAlarm26", outcome.clone())]);
             segment.plan().await;

@@ -1,5 +1,7 @@
 //! Whole runs that leave something, with and without `deleteLogs`.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::stored::list::List;
 use ebb_engine::{TaskOutcome, migrate};
@@ -185,7 +187,7 @@ async fn a_log_group_stays_if_a_stack_that_records_it_is_deployed_during_the_run
     assert_eq!(segment.plan_after_checks().await.tasks[0].id, "S/Fn");
     segment.all(TaskOutcome::Deleted, &[]);
     put_state(&fixture, "Other", "us-east-1", json!({"Logs": row("AWS::Logs::LogGroup", GROUP, "Delete")}));
-    fixture.wait(11_000).await;
+    fixture.wait(Duration::from_secs(11)).await;
     assert!(go_on(segment, &[]).await.waves.is_empty());
     assert_eq!(fixture.object(LIST), None);
 }

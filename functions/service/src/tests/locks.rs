@@ -1,8 +1,10 @@
 //! A dry run warns of every lock that would stop its teardown. `ebb destroy A B --lock-wait` starts nothing while one of them does.
 
+use std::time::Duration;
+
 use ebb_engine::RunOutput;
 use ebb_model::request::saving::plan_that_only_saves;
-use ebb_model::{BucketErrorKind, WarningKind};
+use ebb_model::{BucketErrorKind, Instant, WarningKind};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, deploy, row};
@@ -20,8 +22,8 @@ fn shop() -> Fixture {
     fixture
 }
 
-fn lock_until(expires_at: u64) -> String {
-    json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": expires_at - 1_800_000, "expiresAt": expires_at})
+fn lock_until(expires_at: Instant) -> String {
+    json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": expires_at - Duration::from_mins(30), "expiresAt": expires_at})
         .to_string()
 }
 
@@ -37,7 +39,7 @@ async fn warning(fixture: &Fixture) -> Option<String> {
 #[tokio::test(start_paused = true)]
 async fn a_dry_run_says_which_nested_stack_to_unlock() {
     let fixture = shop();
-    fixture.put(NESTED, &lock_until(T + 60_000));
+    fixture.put(NESTED, &lock_until(T + Duration::from_mins(1)));
     assert_eq!(dry_run(&fixture).await.locked.unwrap().stack, "Shop~Data");
     assert!(warning(&fixture).await.unwrap().ends_with("the lock of Shop~Data"));
 }
@@ -46,7 +48,9 @@ async fn a_dry_run_says_which_nested_stack_to_unlock() {
 async fn a_lock_of_the_stack_or_of_a_nested_one_counts_in_any_form() {
     assert_eq!(warning(&shop()).await, None);
     for path in [ROOT, NESTED] {
-        for (body, named) in [(lock_until(T + 60_000), "maria@build-7:1"), ("[]".to_owned(), path), ("{".to_owned(), path)] {
+        for (body, named) in
+            [(lock_until(T + Duration::from_mins(1)), "maria@build-7:1"), ("[]".to_owned(), path), ("{".to_owned(), path)]
+        {
             let fixture = shop();
             fixture.put(path, &body);
             assert!(warning(&fixture).await.unwrap().contains(named), "{path} {body}");
@@ -58,8 +62,8 @@ async fn a_lock_of_the_stack_or_of_a_nested_one_counts_in_any_form() {
 async fn an_expired_lock_counts_only_while_its_holder_works() {
     for (written_minutes_ago, is_locked) in [(1, true), (10, false)] {
         let fixture = shop();
-        fixture.put(ROOT, &lock_until(T - 60_000));
-        fixture.bucket.memory.written_at(T - written_minutes_ago * 60_000);
+        fixture.put(ROOT, &lock_until(T - Duration::from_mins(1)));
+        fixture.bucket.memory.written_at(T - Duration::from_mins(written_minutes_ago));
         assert_eq!(warning(&fixture).await.is_some(), is_locked, "{written_minutes_ago}");
     }
 }
@@ -89,7 +93,7 @@ async fn a_request_that_only_saves_is_refused_for_the_lock_and_also_without_one(
     assert_eq!(unlocked["refusal"], "PlanNotValid");
     assert!(unlocked["message"].as_str().unwrap().contains("Repeat that command, with all its stacks"), "{unlocked}");
 
-    fixture.put(ROOT, &lock_until(T + 600_000));
+    fixture.put(ROOT, &lock_until(T + Duration::from_mins(10)));
     let locked = refusal().await;
     assert_eq!((&locked["refusal"], &locked["owner"]), (&json!("LockedByOther"), &json!("orders-team")), "{locked}");
 }

@@ -1,7 +1,10 @@
 //! Tests runs whose neighbours need a resource without an export, or have their states under another prefix.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, Status, TaskOutcome};
+use ebb_model::time::days;
 use ebb_model::{BucketErrorKind, Code, Preflight, Run};
 use serde_json::{Value, json};
 
@@ -135,7 +138,7 @@ async fn a_bucket_that_a_neighbour_begins_to_use_during_its_preflight_check_is_n
     fixture.put_lock(&run.key(), &run, None);
     let mut segment = Segment::new(&fixture, run);
     assert!(segment.plan().await.tasks[0].is_preflight());
-    fixture.wait(10_000).await;
+    fixture.wait(Duration::from_secs(10)).await;
     put(&fixture, "cdkd/App", naming("s3://photos/2026"));
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     let record = finish(&fixture, segment).await;
@@ -246,7 +249,8 @@ async fn goes_with_counts_only_for_a_stack_that_could_be_torn_down() {
         put(&fixture, "cdkd/A", exporter("A", "B", &[]));
         put(&fixture, "cdkd/B", exporter("B", "A", &[]));
         if is_kept {
-            fixture.put(&run_of("A").key().kept(), &json!(ebb_engine::keeps::Kept::new(T * 2, "Ana", "", T)).to_string());
+            fixture
+                .put(&run_of("A").key().kept(), &json!(ebb_engine::keeps::Kept::new(T + days(20_000), "Ana", "", T)).to_string());
         }
         let refused = refusal(&fixture, "B", json!({"goesWith": [goes_with]})).await;
         assert_eq!(refused.is_some_and(|cause| cause.contains("A in us-east-1 uses")), is_refused, "{guardrail:?} {goes_with}");

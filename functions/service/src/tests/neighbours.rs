@@ -1,9 +1,12 @@
 //! Tests runs whose neighbours record the same resources, or use values of the run's stacks.
 
+use std::time::Duration;
+
 use ebb_api::payload::{PlanNext, PlanRequest};
 use ebb_engine::keeps::Kept;
 use ebb_engine::{RunRecord, Status, TaskOutcome};
 use ebb_model::cdkd::keys::needed_key;
+use ebb_model::time::days;
 use ebb_model::{BucketErrorKind, Code, Preflight, Run, RunResult};
 use serde_json::{Value, json};
 
@@ -54,7 +57,7 @@ async fn change_during_pause(fixture: &mut Fixture, run: &Run, key: &str, body: 
         assert_eq!(segment.plan().await.next, PlanNext::Wait);
         segment.request
     };
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
     fixture.put(key, body);
     fixture.restart(&[("EBB_PAUSED", "false")]);
     fixture.put_lock(&run.key(), run, None);
@@ -63,7 +66,7 @@ async fn change_during_pause(fixture: &mut Fixture, run: &Run, key: &str, body: 
 
 /// The object that keeps a stack.
 fn kept_by_ana() -> String {
-    json!(Kept::new(T * 2, "Ana", "load test", T)).to_string()
+    json!(Kept::new(T + days(20_000), "Ana", "load test", T)).to_string()
 }
 
 /// Plans until the end; every delete succeeds. Returns the IDs of all deletes.
@@ -222,7 +225,7 @@ async fn a_bucket_that_a_second_stack_adopts_during_its_preflight_check_stays() 
     fixture.put_lock(&run.key(), &run, None);
     let mut segment = Segment::new(&fixture, run.clone());
     assert!(segment.plan().await.tasks[0].is_preflight());
-    fixture.wait(10_000).await;
+    fixture.wait(Duration::from_secs(10)).await;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     assert_eq!(to_the_end(&mut segment).await, ["First/Handler", "First/Key", "First/Queue"]);
@@ -347,12 +350,12 @@ async fn a_stack_that_a_person_keeps_during_a_pause_loses_nothing_more() {
         segment.all(TaskOutcome::InProgress, &[]);
         segment.request
     };
-    fixture.wait(1_000).await;
+    fixture.wait(Duration::from_secs(1)).await;
     fixture.restart(&[("EBB_PAUSED", "true")]);
     let paused = fixture.plan(&request).await;
     assert_eq!(paused.next, PlanNext::Wait);
     (request.step, request.results) = (paused.step, Vec::new());
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
     fixture.put(&run.key().kept(), &kept_by_ana());
     fixture.restart(&[("EBB_PAUSED", "false")]);
     fixture.put_lock(&run.key(), &run, None);

@@ -1,13 +1,13 @@
 //! A keep or a retain by event.
 
 use ebb_model::StackKey;
+use ebb_model::time::millis;
 use ebb_testing::ACCOUNT;
 use serde_json::{Value, json};
 
 use crate::check::{CheckAnswer, CheckNext};
 use crate::testing::{Fixture, run};
 
-const DAY: u64 = 86_400_000;
 const THIRD: &str = "333333333333";
 
 fn key(stack: &str) -> StackKey {
@@ -41,7 +41,7 @@ async fn object(fixture: &Fixture, objection: Value) -> Value {
 }
 
 fn keep(stacks: &[&str], days: u64) -> Value {
-    json!({"keep": {"stacks": stacks, "ms": days * DAY, "who": "Ana", "why": "demo"}})
+    json!({"keep": {"stacks": stacks, "ms": millis(ebb_model::time::days(days)), "who": "Ana", "why": "demo"}})
 }
 
 fn retain(name: &str) -> Value {

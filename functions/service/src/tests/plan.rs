@@ -1,7 +1,9 @@
+use std::time::Duration;
+
 use ebb_api::payload::{PlanAnswer, PlanNext};
 use ebb_engine::lock::{Identity, LockBody};
 use ebb_engine::{Status, TaskOutcome};
-use ebb_model::{BucketErrorKind, Preflight, Run, RunResult};
+use ebb_model::{BucketErrorKind, Instant, Preflight, Run, RunResult};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -36,7 +38,7 @@ async fn the_run_record_is_written_before_the_state() {
     assert!(fixture.calls().contains(&format!("PUT {record}")));
     assert_eq!(fixture.object(&state).as_deref(), Some(NETWORK), "the state is not written before the first delete");
 
-    fixture.wait(1500).await;
+    fixture.wait(Duration::from_millis(1_500)).await;
     segment.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::Failed)]);
     segment.plan().await;
     let calls = fixture.calls();
@@ -66,7 +68,7 @@ async fn a_repeated_call_returns_the_same_bytes_and_changes_nothing() {
     let last = requests.pop().unwrap();
     let before = fixture.everything();
     let first = fixture.plan_value(&last).await;
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
     assert_eq!(serde_json::to_string(&fixture.plan_value(&last).await).unwrap(), serde_json::to_string(&first).unwrap());
     fixture.cold();
     assert_eq!(serde_json::to_string(&fixture.plan_value(&last).await).unwrap(), serde_json::to_string(&first).unwrap());
@@ -115,9 +117,11 @@ async fn without_an_open_lock_the_segment_ends_and_nothing_is_written() {
                 "foreign" => {
                     fixture.put_lock(&run.key(), &run, Some(LockBody { owner: "jo@host:1".into(), ..LockBody::open(&me, now) }))
                 }
-                "short" => {
-                    fixture.put_lock(&run.key(), &run, Some(LockBody { expires_at: now + 59_000, ..LockBody::open(&me, now) }))
-                }
+                "short" => fixture.put_lock(
+                    &run.key(),
+                    &run,
+                    Some(LockBody { expires_at: now + Duration::from_secs(59), ..LockBody::open(&me, now) }),
+                ),
                 "unreadable" => drop(fixture.put(&run.key().lock(), "{")),
                 _ => fixture.bucket.memory.raw_delete(&run.key().lock()),
             }
@@ -228,12 +232,12 @@ async fn the_first_plan_repeats_the_checks_and_records_a_refusal() {
 #[tokio::test(start_paused = true)]
 async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused() {
     let written: Value = serde_json::from_str(NETWORK).unwrap();
-    let written = written["lastModified"].as_u64();
+    let written = Instant::from_json(&written["lastModified"]);
     for (fresh, dry_run) in [(true, false), (true, true), (false, false)] {
         let (fixture, mut run) = network();
         run.dry_run = dry_run;
         run.expected_last_modified = written;
-        let state = if fresh { edit(NETWORK, |state| state["lastModified"] = T.into()) } else { NETWORK.to_owned() };
+        let state = if fresh { edit(NETWORK, |state| state["lastModified"] = T.as_millis().into()) } else { NETWORK.to_owned() };
         fixture.put(&run.key().state(), &state);
         let mut segment = Segment::new(&fixture, run.clone());
         let answer = segment.plan_after_checks().await;
@@ -246,11 +250,11 @@ async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused(
             continue;
         }
         // The run's own writes do not count as a deployment.
-        fixture.wait(1500).await;
+        fixture.wait(Duration::from_millis(1_500)).await;
         segment.all(TaskOutcome::Deleted, &[]);
         assert_eq!(segment.plan().await.next, PlanNext::Wave);
         let trimmed: Value = serde_json::from_str(&fixture.object(&run.key().state()).unwrap()).unwrap();
-        assert_ne!(trimmed["lastModified"].as_u64(), written);
+        assert_ne!(Instant::from_json(&trimmed["lastModified"]), written);
         segment.all(TaskOutcome::Deleted, &[]);
         assert_eq!(segment.plan().await.next, PlanNext::Wave);
     }
@@ -288,7 +292,7 @@ async fn an_error_of_the_bucket_that_does_not_pass_ends_the_run() {
             break answer;
         }
         (tries, segment.request.errors_since) = (tries + 1, answer.errors_since);
-        fixture.wait(answer.seconds.unwrap() * 1_000).await;
+        fixture.wait(Duration::from_secs(answer.seconds.unwrap())).await;
     };
     assert_eq!((tries, end.next, end.fail.error.as_deref()), (40, PlanNext::Stop, Some("Error")));
     assert!(end.fail.cause.unwrap().contains("state.json"));

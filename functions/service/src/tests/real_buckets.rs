@@ -2,7 +2,7 @@
 
 use ebb_engine::stored::list::Entry;
 use ebb_engine::{RunRecord, Status};
-use ebb_model::{Layout, Run, RunResult, StackKey, StateDoc};
+use ebb_model::{Instant, Layout, Run, RunResult, StackKey, StateDoc};
 use ebb_store::leftovers;
 use ebb_testing::{RealBucket, RecordedHistory};
 use serde_json::{Value, json};
@@ -11,8 +11,8 @@ use super::scene::{REGION, TABLE, run_of, tear_down};
 use crate::testing::{Fixture, T, edit};
 
 /// When cdkd had written the last bucket.
-const WRITTEN_AT: u64 = 1_799_476_000_000;
-const NOW: u64 = WRITTEN_AT + 86_400_000;
+const WRITTEN_AT: Instant = Instant::from_millis(1_799_476_000_000);
+const NOW: Instant = Instant::from_millis(1_799_562_400_000);
 const CANCELLED: &str = "Shop-pr-7-Api";
 
 async fn with(bucket: &RealBucket) -> Fixture {

@@ -1,5 +1,7 @@
 //! Small states, and whole teardowns with a worker that the test describes.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::{RunRecord, Status, TaskOutcome, TaskResult};
@@ -55,8 +57,8 @@ pub(super) async fn tear_down(fixture: &Fixture, run: Run, gone: &[&str]) -> Run
 
 /// The same, and `meanwhile` happens during each wave.
 pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], meanwhile: impl AsyncFn()) -> RunRecord {
-    fixture.wait(1).await;
-    let run = Run { run_id: format!("{}-{}", run.run_id, fixture.deps.services.clock.now()), ..run };
+    fixture.wait(Duration::from_millis(1)).await;
+    let run = Run { run_id: format!("{}-{}", run.run_id, fixture.deps.services.clock.now().as_millis()), ..run };
     for key in lock::tree(&fixture.bucket.memory, &run).await.unwrap().into_iter().chain([run.key()]) {
         fixture.put_lock(&key, &run, None);
     }
@@ -67,7 +69,7 @@ pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], 
             return fixture.record(&segment.request.run);
         }
         segment.request.results.clear();
-        fixture.wait(answer.seconds.unwrap_or_default() * 1000).await;
+        fixture.wait(Duration::from_secs(answer.seconds.unwrap_or_default())).await;
         meanwhile().await;
         for task in answer.tasks {
             let mut found = Gone::default();

@@ -6,6 +6,7 @@ use std::path::Path;
 use ebb_engine::Status;
 use ebb_engine::keeps::Kept;
 use ebb_model::Run;
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
 use super::needed::{KEY, TABLE, data, granting, naming, put, refusal, row, run_of, state, tear_down, topic, with_status};
@@ -134,7 +135,7 @@ async fn a_grant_of_a_kept_stack_retains_a_table() {
     let fixture = Fixture::new();
     put(&fixture, "cdkd/Data", data());
     put(&fixture, "cdkd/App", granting(TABLE));
-    fixture.put(&run_of("App").key().kept(), &json!(Kept::new(T * 2, "Ana", "", T)).to_string());
+    fixture.put(&run_of("App").key().kept(), &json!(Kept::new(T + days(20_000), "Ana", "", T)).to_string());
     assert_eq!(with_status(&tear_down(&fixture, run_of("Data")).await, Status::Retained), ["Key", "Table"]);
 }
 

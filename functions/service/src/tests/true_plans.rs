@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use ebb_api::progress::RunProgress;
 use ebb_engine::leftovers::Tally;
 use ebb_engine::{RunRecord, Status, migrate};
-use ebb_model::{Bucket, Code, Refusal, Run, RunResult};
+use ebb_model::{Bucket, Code, Instant, Refusal, Run, RunResult};
 use ebb_render::report::output::{finish_answer, without_record};
 use ebb_store::cdkd::state_file;
 use serde_json::{Value, json};
@@ -182,7 +182,7 @@ async fn an_inline_policy_stays_with_a_shared_role_and_does_not_hold_it() {
     deploy(&fixture, "S", json!({"Inline": policy, "Role": role}));
     deploy(&fixture, "Other", json!({"Role": role}));
     let [plan, teardown] = assert_agree(&fixture, run_of("S"), &[("Inline", Status::Retained), ("Role", Status::Retained)]).await;
-    assert_eq!(RunProgress::from_record(&plan, None, 0).resources[0].part_of.as_deref(), Some("S/Role"));
+    assert_eq!(RunProgress::from_record(&plan, None, Instant::EPOCH).resources[0].part_of.as_deref(), Some("S/Role"));
     assert_eq!(teardown.ended.unwrap().result, RunResult::Deleted);
 }
 

@@ -147,7 +147,7 @@ async fn the_state_of_the_latest_schema_is_trimmed_and_nothing_else_changes() {
         assert!(text.contains(number), "{number}");
     }
     let record = fixture.record(&run);
-    assert_eq!(after["lastModified"].as_u64().map(|at| at <= record.at), Some(true));
+    assert_eq!(after["lastModified"].as_u64().map(|at| at <= record.at.as_millis()), Some(true));
     assert_eq!(record.orphans, ["TenantPortal/OldBucketF9"]);
 }
 

@@ -1,11 +1,13 @@
 //! Decides the next step of a run from the results of its last wave, and from what has changed around the stack since.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanRequest;
 use ebb_engine::leftovers::facts_in_states::note_facts;
 use ebb_engine::retention::causes::Evidence;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, ResourceRecord, RunRecord, Status, waves};
-use ebb_model::{Millis, Result, RunError, RunResult};
+use ebb_model::{Result, RunError, RunResult};
 use ebb_store::keeps::check_kept;
 use ebb_store::marks;
 use ebb_store::record::reconcile::Files;
@@ -14,8 +16,8 @@ use super::Planner;
 use crate::marks::{other_stacks, remember, retainers, what_stays};
 use crate::neighbours::Inside;
 
-/// How old the last check of the neighbours may be when a delete starts, in milliseconds.
-const NEIGHBOURS_AGE: Millis = 10_000;
+/// How old the last check of the neighbours may be when a delete starts.
+const NEIGHBOURS_AGE: Duration = Duration::from_secs(10);
 
 impl Planner<'_> {
     /// The record of the next step. The marks that the step needs are written when this returns, and the record is not.
@@ -62,7 +64,7 @@ impl Planner<'_> {
     /// old, or if this stack has given up a resource that a neighbour records.
     fn needs_neighbours(&self, record: &RunRecord, next: &RunRecord) -> bool {
         let is_decision = record.stacks.keys().any(|stack| record.given_up_in(stack).next().is_some());
-        let is_old = next.at.saturating_sub(record.neighbours_at) >= NEIGHBOURS_AGE;
+        let is_old = next.at - record.neighbours_at >= NEIGHBOURS_AGE;
         let mut rows = record.resources.values().zip(next.resources.values());
         let was_paused = was_paused(record, next);
         let is_begun = |(now, next): (&ResourceRecord, &ResourceRecord)| {
@@ -122,5 +124,5 @@ impl Planner<'_> {
 
 /// Whether the run was paused since the last check of the neighbours.
 fn was_paused(record: &RunRecord, next: &RunRecord) -> bool {
-    next.checks_from > 0 && next.checks_from >= record.neighbours_at
+    next.checks_from.is_set() && next.checks_from >= record.neighbours_at
 }

@@ -16,11 +16,13 @@ pub(crate) mod after_plans;
 mod decide;
 mod fence;
 
+use std::time::Duration;
+
 use ebb_api::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::waves::PlanContext;
 use ebb_engine::{CriticalPath, Graph, RunRecord, waves};
-use ebb_model::{Bucket, Caution, Millis, Refusal, ResourceId, Result, Run, RunError, RunResult, Scope};
+use ebb_model::{Bucket, Caution, Instant, Refusal, ResourceId, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::Failure;
 use ebb_store::bucket::if_unchanged::ChangeError;
 use ebb_store::leftovers::saved_rows;
@@ -41,17 +43,17 @@ use crate::pushes::check_under_lock;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, run_scope, survey_without};
 
-/// How old the reading of the locks may be when the run ends, in milliseconds. After that, they are read again.
-const LOCK_AGE: Millis = 5_000;
+/// How old the reading of the locks may be when the run ends. After that, they are read again.
+const LOCK_AGE: Duration = Duration::from_secs(5);
 
 /// How long a segment waits before it tries again if the bucket did not answer.
 const TRY_AGAIN_SECONDS: u64 = 15;
-/// How long the bucket may fail before the run ends with the error, in milliseconds.
-const LONGEST_ERROR: Millis = 10 * 60_000;
+/// How long the bucket may fail before the run ends with the error.
+const LONGEST_ERROR: Duration = Duration::from_mins(10);
 
 /// Plans the next step of a run. After an error that can pass, the answer says to wait, for up to `LONGEST_ERROR`. After any
 /// other, it says to stop. `began` is the start of the Lambda invocation, from which its time limit counts.
-pub(crate) async fn plan(request: &PlanRequest, began: Millis, deps: &PlannerDeps) -> PlanAnswer {
+pub(crate) async fn plan(request: &PlanRequest, began: Instant, deps: &PlannerDeps) -> PlanAnswer {
     let run = &request.run;
     let mut warm = std::mem::take(&mut *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
     if warm.run_id != run.run_id {
@@ -80,7 +82,7 @@ pub(crate) async fn plan(request: &PlanRequest, began: Millis, deps: &PlannerDep
         Err(run_error) if run_error.run_result == RunResult::Error => {
             let now = deps.services.clock.now();
             let since = request.errors_since.unwrap_or(now);
-            if now.saturating_sub(since) >= LONGEST_ERROR {
+            if now - since >= LONGEST_ERROR {
                 tracing::error!(run = %run.run_id, cause = %run_error.message, "not planned for a long time, stopped");
                 return stop(&run_error, request.step, run);
             }
@@ -103,7 +105,7 @@ pub(crate) async fn first_of_dry_run(
     earlier_runs: EarlierRuns,
     bucket: &dyn Bucket,
     deps: &PlannerDeps,
-    began: Millis,
+    began: Instant,
 ) -> Result<PlanAnswer> {
     let run = at.run;
     let request = PlanRequest::first(run.clone());
@@ -143,7 +145,7 @@ struct Planner<'a> {
     assumed: &'a dyn Bucket,
     run: &'a Run,
     /// When this call began. It reads the locks after that.
-    began: Millis,
+    began: Instant,
 }
 
 impl Planner<'_> {
@@ -271,7 +273,7 @@ impl Planner<'_> {
         };
         if ends {
             let step = next.step;
-            if self.deps.services.clock.now().saturating_sub(self.began) > LOCK_AGE {
+            if self.deps.services.clock.now() - self.began > LOCK_AGE {
                 return self.finish_again(step).await;
             }
             files.last = last_files;

@@ -288,11 +288,12 @@ fn one_succeeded<T>(outcomes: &[Result<T, BucketError>]) -> Outcome {
 mod tests {
     use std::sync::Arc;
 
+    use ebb_model::Instant;
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     #[tokio::test(start_paused = true)]
     async fn memory_buckets_pass_with_and_without_versioning() {
-        let clock = Arc::new(VirtualClock::starting_at(1_786_786_212_123));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::from_millis(1_786_786_212_123)));
         for bucket in [MemoryBucket::plain("b", clock.clone()), MemoryBucket::versioned("b", clock.clone())] {
             let passed = super::checks(&bucket, "suite").await.unwrap();
             passed.iter().for_each(|(name, outcome)| assert!(outcome.is_ok(), "{name}: {outcome:?}"));
@@ -303,7 +304,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn other_objects_under_the_prefix_stay() {
-        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(1_786_786_212_123)));
+        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(Instant::from_millis(1_786_786_212_123))));
         bucket.raw_put("suite/theirs", "x");
         super::checks(&bucket, "suite").await.unwrap();
         assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), ["suite/theirs"]);

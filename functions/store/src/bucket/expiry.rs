@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use ebb_model::aws::{Expiry, ExpiryRule};
-use ebb_model::{Bucket, BucketErrorKind, Millis, Result, RunError, text};
+use ebb_model::{Bucket, BucketErrorKind, Instant, Result, RunError, text};
 
 /// The folders with the marks, the lists of leftovers and the rows of these.
 const SAVING_FOLDERS: [&str; 4] = ["ebb/retained/", "ebb/needed-keys/", "ebb/leftovers/", "ebb/rows/"];
@@ -19,7 +19,7 @@ pub async fn threat_to_savings(bucket: &dyn Bucket) -> Result<Option<String>> {
 }
 
 /// Says why the keep in the object `key`, which is `needed` from its write on, may not last. `None` if it does.
-pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, needed: Range<Millis>) -> Result<Option<String>> {
+pub(crate) async fn threat_to_keep(bucket: &dyn Bucket, key: &str, needed: Range<Instant>) -> Result<Option<String>> {
     let ends_it = |rule: &ExpiryRule| {
         let expires_at = match rule.expiry {
             Expiry::After(age) => needed.start + age,

@@ -6,18 +6,18 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use ebb_model::aws::ExpiryRule;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, ListedObject, Listing, Millis, Object, Put, Span, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Clock, Instant, ListedObject, Listing, Object, Put, Span, Version, When};
 
 use crate::bucket::retry::retry_while;
 
 /// No request is repeated after this time, because a function ends after a minute, and has yet to release the lock.
-const PATIENCE: Millis = 15_000;
+const PATIENCE: Duration = Duration::from_secs(15);
 
 /// A bucket that sends a request again after an error that passes.
 pub struct Patient<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
-    until: Millis,
+    until: Instant,
 }
 
 /// Whether a request may be sent again although S3 may have executed it.
@@ -38,7 +38,7 @@ impl Twice {
 impl<'a> Patient<'a> {
     /// Wraps the bucket, so that it repeats requests for `PATIENCE` from now.
     pub fn with(bucket: &'a dyn Bucket, clock: &'a dyn Clock) -> Self {
-        Patient { bucket, clock, until: clock.now().saturating_add(PATIENCE) }
+        Patient { bucket, clock, until: clock.now() + PATIENCE }
     }
 
     /// Sends the request, and repeats it while S3 is unavailable, or after an unknown outcome if `twice` is harmless.

@@ -30,6 +30,7 @@ pub(crate) async fn purge_listed(bucket: &dyn Bucket, key: &str, versions: Resul
 mod tests {
     use std::sync::Arc;
 
+    use ebb_model::Instant;
     use ebb_testing::{Answer, MemoryBucket, Replay, VirtualClock, answer};
 
     use super::*;
@@ -59,7 +60,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn after_a_delete_and_a_purge_only_the_delete_marker_is_left() {
-        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
+        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
         bucket.raw_put("k", "secret");
         bucket.raw_delete("k");
         assert_eq!(purge(&bucket, "k").await, None);

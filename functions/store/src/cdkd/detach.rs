@@ -214,7 +214,8 @@ impl Mover<'_> {
     /// Writes a state with the metadata of `original`, and returns its ETag. A move is no deployment, so the state keeps its age.
     async fn write(self, key: &StackKey, body: Vec<u8>, original: &Object, etag: Option<&str>) -> Result<String> {
         let mut metadata = original.metadata.clone();
-        metadata.extend(state_file::deployed_at(original).map(|at| (DEPLOYED_BEFORE_MOVE.to_owned(), at.to_string())));
+        metadata
+            .extend(state_file::deployed_at(original).map(|at| (DEPLOYED_BEFORE_MOVE.to_owned(), at.as_millis().to_string())));
         let state = key.state();
         let written = if_unchanged::write(self.bucket, self.clock, &state, Put { metadata, ..Put::json(body) }, etag).await;
         written.map_err(|error| changed(&state, error))
@@ -249,19 +250,21 @@ fn changed(key: &str, error: ChangeError) -> RunError {
 mod tests {
     use std::sync::Arc;
 
+    use ebb_model::Instant;
+    use ebb_model::time::days;
     use ebb_testing::{MemoryBucket, RealBucket, VirtualClock};
     use serde_json::{Value, json};
 
     use super::*;
 
     const MOVED: &str = "Shop-pr-4-Api-Inner-retained-f54c3abaee1e";
-    const DEPLOYED_AT: u64 = 1_799_474_445_000;
+    const DEPLOYED_AT: Instant = Instant::from_millis(1_799_474_445_000);
     const METADATA: &str = include_str!("../../../../tests/released/next/moved-metadata.json");
 
     /// With a later date, Ebb would take a resource that someone has created again since the deployment for the recorded one.
     #[tokio::test]
     async fn a_moved_state_keeps_the_date_of_its_deployment() {
-        let clock = Arc::new(VirtualClock::starting_at(DEPLOYED_AT + 86_400_000));
+        let clock = Arc::new(VirtualClock::starting_at(DEPLOYED_AT + days(1)));
         let bucket = MemoryBucket::versioned("state-bucket", clock.clone());
         let source = StackKey::new("cdkd", "Shop-pr-4-Api~Inner", "us-east-1");
         let mut state = RealBucket::read("retained-nested").state(MOVED);

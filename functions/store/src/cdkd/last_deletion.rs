@@ -5,7 +5,7 @@ use std::fmt;
 use ebb_engine::migrate;
 use ebb_model::cdkd::keys::own_folder;
 use ebb_model::time::words;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunResult, Scope, StackKey, Version, text};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Instant, Run, RunResult, Scope, StackKey, Version, text};
 
 use crate::{keys_under, try_at_once};
 
@@ -15,7 +15,7 @@ const MAX_RECORDS: usize = 10;
 /// A teardown that deleted a stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deletion {
-    pub at: Millis,
+    pub at: Instant,
     pub region: String,
     pub run_id: String,
 }

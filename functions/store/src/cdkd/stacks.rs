@@ -137,12 +137,13 @@ pub async fn listed_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<Liste
 mod tests {
     use std::sync::Arc;
 
+    use ebb_model::Instant;
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     use super::*;
 
     fn bucket(objects: &[(&str, &'static str)]) -> MemoryBucket {
-        let bucket = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(0)));
+        let bucket = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
         for (key, body) in objects {
             bucket.raw_put(key, *body);
         }
@@ -170,7 +171,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn regions_of_returns_the_regions_of_this_stack_only() {
-        let bucket = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(0)));
+        let bucket = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
         for (key, body) in [
             ("cdkd/A/us-east-1/state.json", "{}"),
             ("cdkd/A/state.json", r#"{"region": "eu-west-1"}"#),

@@ -8,14 +8,14 @@ use std::time::Duration;
 use ebb_api::answer;
 use ebb_model::cdkd::keys::{history_cleaned, leftovers_index, own_folder, states_index};
 use ebb_model::id::execution::is_run_id;
-use ebb_model::{Bucket, BucketError, Clock, ListedObject, Millis, Put, StackKey, Version, When, run_id};
+use ebb_model::time::days;
+use ebb_model::{Bucket, BucketError, Clock, Instant, ListedObject, Put, StackKey, Version, When, run_id};
 use futures::future::{join, join3};
 use serde_json::json;
 
 use crate::cdkd::state_file::from_journal;
 use crate::{at_once, leftovers, listed_under, previews, purge, try_at_once};
 
-const DAY: Millis = 24 * 3_600_000;
 /// A function ends after a minute. What is left is deleted on the next day.
 const LONGEST: Duration = Duration::from_secs(30);
 const PAGE: usize = 1000;
@@ -58,7 +58,7 @@ async fn delete_history(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
     if days == 0 {
         return Ok(());
     }
-    let oldest = run_id("", clock.now().saturating_sub(Millis::from(days) * DAY));
+    let oldest = run_id("", clock.now() - ebb_model::time::days(days.into()));
     let old = Old { bucket, oldest: &oldest[..INSTANT] };
     // `runs/{prefix}/{stack}/{region}/{run}.json` and `sweeps/{prefix}/{sweep}.0/report.json`, for example.
     for (folder, depth) in [("runs", 2), ("results", 2), ("sweeps", 0)] {
@@ -73,9 +73,11 @@ async fn claim_day(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str) -> Resu
     let (key, now) = (history_cleaned(prefix), clock.now());
     let (last, when) = match bucket.get(&key).await? {
         None => (None, When::Absent),
-        Some(object) => (ebb_model::json::member(&object.body, "cleanedAt"), When::Unchanged(object.etag)),
+        Some(object) => {
+            (ebb_model::json::member(&object.body, "cleanedAt").map(Instant::from_millis), When::Unchanged(object.etag))
+        }
     };
-    if last.is_some_and(|at| now.saturating_sub(at) < DAY) {
+    if last.is_some_and(|at| now - at < days(1)) {
         return Ok(false);
     }
     match bucket.put(&key, Put::json(json!({"cleanedAt": now}).to_string()), when).await {

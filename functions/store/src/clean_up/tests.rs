@@ -1,15 +1,18 @@
 use std::sync::Arc;
+use std::time::Duration;
 
+use ebb_model::Instant;
+use ebb_model::time::days;
 use ebb_testing::{MemoryBucket, VirtualClock};
 
 use super::*;
 
 /// 15 August 2026, 09:30:12.
-const NOW: Millis = 1_786_786_212_000;
+const NOW: Instant = Instant::from_millis(1_786_786_212_000);
 
 /// An ID of a run that started so many days ago.
 fn run(days_ago: u64) -> String {
-    run_id("arn", NOW - days_ago * DAY)
+    run_id("arn", NOW - days(days_ago))
 }
 
 /// The current objects that are left of `keys`, and the keys that still have an old version.
@@ -112,7 +115,7 @@ async fn with_zero_days_the_history_stays_for_ever() {
 #[tokio::test(start_paused = true)]
 async fn a_key_leaves_its_list_after_its_waiting_period_and_an_empty_list_is_deleted() {
     let entry = |kind: &str, days_ago: u64| {
-        json!({"kind": kind, "id": "S/Key", "type": "AWS::KMS::Key", "physicalId": kind, "why": "", "leftAt": NOW - days_ago * DAY,
+        json!({"kind": kind, "id": "S/Key", "type": "AWS::KMS::Key", "physicalId": kind, "why": "", "leftAt": NOW - days(days_ago),
             "runId": run(days_ago)})
     };
     let path = |stack: &str| format!("ebb/leftovers/cdkd/{stack}/us-east-1.json");
@@ -142,9 +145,9 @@ async fn a_key_leaves_its_list_after_its_waiting_period_and_an_empty_list_is_del
 
 #[tokio::test(start_paused = true)]
 async fn a_cleaning_by_5835f0a_counts_for_a_day() {
-    const CLEANED_AT: Millis = 1_798_564_759_170;
+    const CLEANED_AT: Instant = Instant::from_millis(1_798_564_759_170);
     let stored = include_str!("../../../../tests/released/5835f0a/bucket/ebb/index/cdkd/cleaned.json");
-    for (later, is_due) in [(DAY / 2, false), (DAY, true)] {
+    for (later, is_due) in [(days(1) / 2, false), (days(1), true)] {
         let clock = VirtualClock::starting_at(CLEANED_AT + later);
         let bucket = MemoryBucket::versioned("b", Arc::new(clock));
         bucket.raw_put("ebb/index/cdkd/cleaned.json", stored);
@@ -156,11 +159,11 @@ async fn a_cleaning_by_5835f0a_counts_for_a_day() {
 async fn the_record_of_a_preview_goes_when_neither_a_state_nor_leftovers_are_left() {
     let clock = VirtualClock::starting_at(NOW);
     let bucket = MemoryBucket::versioned("b", Arc::new(clock));
-    let record = |number: u64, seen_at: Millis| {
+    let record = |number: u64, seen_at: Instant| {
         let stacks = json!([{"stack": format!("S-{number}"), "region": "us-east-1"}]);
         json!({"scope": "S-{number}", "number": number, "stacks": stacks, "state": {"is": "open"}, "isLabelled": false, "seenAt": seen_at})
     };
-    let all = [record(1, NOW - 2 * DAY), record(2, NOW - 2 * DAY), record(3, NOW - 2 * DAY), record(4, NOW)];
+    let all = [record(1, NOW - days(2)), record(2, NOW - days(2)), record(3, NOW - days(2)), record(4, NOW)];
     let records = json!({"version": 1, "repository": {"id": 7, "name": "acme/shop"}, "nights": {}, "previews": all});
     bucket.raw_put("ebb/previews/cdkd/7.json", records.to_string());
     bucket.raw_put("cdkd/S-1/us-east-1/state.json", "{}");

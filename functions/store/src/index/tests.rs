@@ -1,6 +1,6 @@
 use std::sync::{Arc, Mutex};
 
-use ebb_model::{BucketErrorKind, RunResult, json};
+use ebb_model::{BucketErrorKind, Instant, RunResult, json};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;
@@ -28,7 +28,7 @@ impl FaultRules for Reads {
 }
 
 fn bucket(objects: &[(&str, &str)]) -> FaultyBucket<Reads> {
-    let memory = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(0)));
+    let memory = MemoryBucket::plain("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
     for (key, body) in objects {
         memory.raw_put(key, (*body).to_owned());
     }

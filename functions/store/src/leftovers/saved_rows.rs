@@ -109,6 +109,7 @@ pub async fn purge_old_versions(bucket: &dyn Bucket, key: &StackKey) -> Vec<Stri
 mod tests {
     use std::sync::Arc;
 
+    use ebb_model::Instant;
     use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
     use super::*;
@@ -131,7 +132,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn no_old_version_of_the_rows_stays_if_the_answer_to_their_delete_is_lost() {
         for (kind, is_known_to_be_gone) in [(BucketErrorKind::NotFound, true), (BucketErrorKind::Unknown, false)] {
-            let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
+            let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
             let (bucket, key) = (FaultyBucket { memory, rules: LostAnswer(kind) }, StackKey::new("cdkd", "S", "us-east-1"));
             bucket.memory.raw_put(&key.saved_rows("r"), Life::default().to_json());
             assert_eq!(prune(&bucket, &key, |_| true).await.is_ok(), is_known_to_be_gone);

@@ -6,7 +6,7 @@ use ebb_engine::guardrails::IgnoredPrefixes;
 use ebb_engine::stored::list::{Entry, Kind};
 use ebb_model::cdkd::identity::{Hash, Identity, identities};
 use ebb_model::log_groups::{LOG_GROUP, LogOwner};
-use ebb_model::{Bucket, BucketError, Layout, Millis, StackKey, StackRef, StateDoc};
+use ebb_model::{Bucket, BucketError, Instant, Layout, StackKey, StackRef, StateDoc};
 
 use crate::cdkd::prefixes::{AllStates, Prefixes};
 use crate::leftovers::StackList;
@@ -37,16 +37,16 @@ enum GoneStacks {
 
 impl StillLeft<'_> {
     /// Returns the open entries of these lists that no state records.
-    pub async fn among(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+    pub async fn among(self, lists: &[StackList], now: Instant) -> Result<Vec<(StackRef, Entry)>, BucketError> {
         self.find(lists, now, GoneStacks::LeftOut).await
     }
 
     /// Returns the same, and also the nested stacks that are gone, because only a run removes their entries.
-    pub async fn worth_a_run(self, lists: &[StackList], now: Millis) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+    pub async fn worth_a_run(self, lists: &[StackList], now: Instant) -> Result<Vec<(StackRef, Entry)>, BucketError> {
         self.find(lists, now, GoneStacks::Included).await
     }
 
-    async fn find(self, lists: &[StackList], now: Millis, gone: GoneStacks) -> Result<Vec<(StackRef, Entry)>, BucketError> {
+    async fn find(self, lists: &[StackList], now: Instant, gone: GoneStacks) -> Result<Vec<(StackRef, Entry)>, BucketError> {
         let mut open = Vec::new();
         for StackList { stack, list } in lists {
             for entry in list.iter().flat_map(|list| list.open(now)) {

@@ -5,18 +5,19 @@
 //! stacks count, too.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, BucketError, Clock, Millis, StackKey, root_of, text};
+use ebb_model::{Bucket, BucketError, Clock, Instant, StackKey, root_of, text};
 use serde::Deserialize;
 
 use crate::{keys_under, try_at_once};
 
 /// The longest time that cdkd waits for one resource.
-const LONGEST_WAIT: Millis = 60 * 60_000;
+const LONGEST_WAIT: Duration = Duration::from_hours(1);
 
 /// A state, a rollback journal or an event that was written at most this long ago has a living writer.
-const JUST_WRITTEN: Millis = 5 * 60_000;
+const JUST_WRITTEN: Duration = Duration::from_mins(5);
 
 /// Whether the holder of the lock in the folder `{prefix}/{stack}/{region}/` still works.
 pub async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
@@ -41,7 +42,7 @@ async fn shows_work(bucket: &dyn Bucket, clock: &dyn Clock, key: &str) -> Result
     let now = object.date.unwrap_or(clock.now());
     Ok(match key.ends_with(".jsonl") {
         true => is_running(&String::from_utf8_lossy(&object.body), now),
-        false => object.last_modified.is_some_and(|at| now.saturating_sub(at) < JUST_WRITTEN),
+        false => object.last_modified.is_some_and(|at| now - at < JUST_WRITTEN),
     })
 }
 
@@ -55,9 +56,9 @@ struct Event {
 }
 
 /// Whether the run of this stream has not ended, and waits for a resource or has just finished one.
-fn is_running(stream: &str, now: Millis) -> bool {
+fn is_running(stream: &str, now: Instant) -> bool {
     // Both times are in the same ISO format.
-    let is_younger = |event: &Event, age| event.timestamp >= text::iso(now.saturating_sub(age));
+    let is_younger = |event: &Event, age| event.timestamp >= text::iso(now - age);
     let mut works_on = HashMap::new();
     for event in stream.lines().filter_map(|line| serde_json::from_str::<Event>(line).ok()) {
         let works = match event.event_type.as_str() {
@@ -79,11 +80,11 @@ mod tests {
 
     use super::*;
 
-    const T: Millis = 1_765_000_000_000;
+    const T: Instant = Instant::from_millis(1_765_000_000_000);
 
     #[tokio::test]
     async fn a_run_works_while_it_waits_for_a_resource() {
-        let event = |kind: &str, id: &str, minutes_ago: u64| json!({"timestamp": text::iso(T - minutes_ago * 60_000), "eventType": kind, "stackName": "S", "logicalId": id});
+        let event = |kind: &str, id: &str, minutes_ago: u64| json!({"timestamp": text::iso(T - Duration::from_mins(minutes_ago)), "eventType": kind, "stackName": "S", "logicalId": id});
         let finished = json!({"timestamp": text::iso(T), "eventType": "RUN_FINISHED", "stackName": "S"});
         let mut nested_event = event("RESOURCE_SUCCEEDED", "Db", 6);
         nested_event["stackName"] = json!("S~N");
@@ -123,7 +124,7 @@ mod tests {
             let clock = VirtualClock::starting_at(T);
             let bucket = MemoryBucket::plain("b", Arc::new(clock));
             bucket.raw_put(&format!("p/{file}"), "{}");
-            bucket.written_at(T - minutes_ago * 60_000);
+            bucket.written_at(T - Duration::from_mins(minutes_ago));
             assert_eq!(is_active(&bucket, &clock, "p/S/r/").await, Ok(active), "{file} {minutes_ago}");
         }
     }

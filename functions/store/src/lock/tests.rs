@@ -5,12 +5,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ebb_engine::lock::{CLOSE_LEASE, LockBody, Shut, TTL};
-use ebb_model::{BucketErrorKind, Run, When};
+use ebb_model::{BucketErrorKind, Instant, Run, When};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;
 
-const T: Millis = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 
 fn run(execution: &str) -> Run {
     Run {
@@ -83,8 +83,8 @@ impl Fixture {
         let body = self.bucket.memory.snapshot().get(&at(stack).lock()).cloned();
         body.map(|body| String::from_utf8(body.to_vec()).unwrap())
     }
-    async fn wait(&self, duration: Millis) {
-        self.clock.sleep(Duration::from_millis(duration)).await;
+    async fn wait(&self, duration: Duration) {
+        self.clock.sleep(duration).await;
     }
     async fn acquire(&self, run: &Run) -> Result<Held, RunError> {
         acquire(&self.bucket, &self.clock, &at("S"), run).await
@@ -98,11 +98,11 @@ fn at(stack: &str) -> StackKey {
     StackKey::new("cdkd", stack, "us-west-2")
 }
 
-fn foreign(end: Millis) -> String {
-    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{end},"operation":"deploy"}}"#)
+fn foreign(end: Instant) -> String {
+    format!(r#"{{"owner":"jo@host:1","timestamp":5,"expiresAt":{},"operation":"deploy"}}"#, end.as_millis())
 }
 
-fn open(run: &Run, end: Millis) -> String {
+fn open(run: &Run, end: Instant) -> String {
     LockBody { expires_at: end, ..LockBody::open(&Identity::from_run(run), T) }.to_json()
 }
 
@@ -113,13 +113,17 @@ async fn takes_renews_closes_and_releases() {
     assert_eq!((held.expires_at, held.acquired_by), (T + TTL, AcquiredBy::Created));
     assert_eq!(fixture.body("S"), Some(open(&run, T + TTL)));
 
-    fixture.wait(120_000).await;
+    fixture.wait(Duration::from_mins(2)).await;
     let renewed = renew_all(&fixture.bucket, &fixture.clock, &run).await.unwrap();
-    assert_eq!(renewed.locks, [(at("S"), Renewed::Held { expires_at: T + 120_000 + TTL })]);
+    assert_eq!(renewed.locks, [(at("S"), Renewed::Held { expires_at: T + Duration::from_mins(2) + TTL })]);
 
     assert_eq!(close_all(&fixture.bucket, &fixture.clock, &run).await.unwrap(), [at("S")]);
     let closed = fixture.body("S").unwrap();
-    assert!(closed.contains("destroy-stopping") && closed.contains(&(T + 120_000 + CLOSE_LEASE).to_string()), "{closed}");
+    assert!(
+        closed.contains("destroy-stopping")
+            && closed.contains(&(T + Duration::from_mins(2) + CLOSE_LEASE).as_millis().to_string()),
+        "{closed}"
+    );
     assert_eq!(renew_all(&fixture.bucket, &fixture.clock, &run).await.unwrap().locks, [(at("S"), Renewed::Closed)]);
     assert_eq!(fixture.body("S").unwrap(), closed, "a closed lock is not renewed");
     assert_eq!(fixture.acquire(&run).await.unwrap_err().run_result, RunResult::LockLost);
@@ -137,14 +141,18 @@ async fn takes_renews_closes_and_releases() {
 #[tokio::test(start_paused = true)]
 async fn a_lock_of_another_owner_stays_and_the_error_names_the_owner() {
     let fixture = Fixture::new();
-    fixture.put(&at("S").lock(), &foreign(T + 1));
+    fixture.put(&at("S").lock(), &foreign(T + Duration::from_millis(1)));
     let run_error = fixture.acquire(&run("a")).await.unwrap_err();
     assert_eq!(run_error.run_result, RunResult::LockHeld);
     assert!(run_error.message.contains("jo@host:1") && run_error.message.contains("force-unlock"), "{}", run_error.message);
-    assert_eq!(fixture.body("S"), Some(foreign(T + 1)));
+    assert_eq!(fixture.body("S"), Some(foreign(T + Duration::from_millis(1))));
     assert!(release(&fixture.bucket, &fixture.clock, &at("S"), &run("a")).await.is_some());
     assert_eq!(close(&fixture.bucket, &fixture.clock, &at("S"), &run("a")).await, Ok(Closed::NotOurs));
-    assert_eq!(fixture.body("S"), Some(foreign(T + 1)), "the run neither releases nor closes the lock of another owner");
+    assert_eq!(
+        fixture.body("S"),
+        Some(foreign(T + Duration::from_millis(1))),
+        "the run neither releases nor closes the lock of another owner"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -169,10 +177,10 @@ async fn lost_requests_and_replies_do_not_change_the_result() {
         let held = fixture.acquire(&run).await.unwrap_or_else(|run_error| panic!("{faults:?}: {run_error}"));
         assert_eq!(fixture.body("S"), Some(open(&run, held.expires_at)), "{faults:?}");
 
-        fixture.wait(120_000).await;
+        fixture.wait(Duration::from_mins(2)).await;
         fixture.faults(&faults);
         assert!(renew_all(&fixture.bucket, &fixture.clock, &run).await.is_ok(), "{faults:?}");
-        assert_eq!(fixture.body("S"), Some(open(&run, T + 120_000 + TTL)), "{faults:?}");
+        assert_eq!(fixture.body("S"), Some(open(&run, T + Duration::from_mins(2) + TTL)), "{faults:?}");
 
         fixture.faults(&faults);
         assert_eq!(close_all(&fixture.bucket, &fixture.clock, &run).await.unwrap(), [at("S")], "{faults:?}");
@@ -214,7 +222,7 @@ async fn after_a_concurrent_write_acquire_waits_and_tries_again() {
     let fixture = Fixture::new();
     fixture.faults(&[Fault::Refused(BucketErrorKind::Conflict)]);
     assert_eq!(fixture.acquire(&run("a")).await.unwrap().acquired_by, AcquiredBy::Created);
-    assert!((200..=500).contains(&(fixture.clock.now() - T)));
+    assert!((200..=500).contains(&(fixture.clock.now() - T).as_millis()));
 }
 
 fn with_children(fixture: &Fixture) {
@@ -272,11 +280,11 @@ async fn the_fence_is_open_only_while_the_lock_allows_calls() {
     let read = async || read_fence(&fixture.bucket, &fixture.clock, &at("S"), &run).await.unwrap();
     assert_eq!(read().await, FenceView::Shut(Shut::Missing));
     fixture.acquire(&run).await.unwrap();
-    assert_eq!(read().await, FenceView::Open { until: T + 10_000 });
-    fixture.wait(TTL - 60_000).await;
-    assert_eq!(read().await, FenceView::Shut(Shut::ShortLease { left: 60_000 }));
+    assert_eq!(read().await, FenceView::Open { until: T + Duration::from_secs(10) });
+    fixture.wait(TTL - Duration::from_mins(1)).await;
+    assert_eq!(read().await, FenceView::Shut(Shut::ShortLease { left: Duration::from_mins(1) }));
     assert_eq!(close(&fixture.bucket, &fixture.clock, &at("S"), &run).await, Ok(Closed::Closed));
-    assert_eq!(read().await, FenceView::Shut(Shut::Closed { left: 60_000 }));
+    assert_eq!(read().await, FenceView::Shut(Shut::Closed { left: Duration::from_mins(1) }));
     fixture.put(&at("S").lock(), &foreign(T + 2 * TTL));
     assert_eq!(read().await, FenceView::Shut(Shut::Foreign { owner: "jo@host:1".into() }));
 }
@@ -285,12 +293,12 @@ async fn the_fence_is_open_only_while_the_lock_allows_calls() {
 async fn a_nested_stack_waits_while_cdkd_has_the_lock_of_a_stack_around_it() {
     let nested = Run { stack: "S~Data~Files".into(), ..run("a") };
     for (locked, body, is_held) in [
-        ("S", foreign(T + 60_000), true),
-        ("S~Data", foreign(T + 60_000), true),
+        ("S", foreign(T + Duration::from_mins(1)), true),
+        ("S~Data", foreign(T + Duration::from_mins(1)), true),
         ("S", "[]".to_owned(), true),
-        ("S", foreign(0), false),
-        ("S", open(&run("b"), T + 60_000), false),
-        ("S~Web", foreign(T + 60_000), false),
+        ("S", foreign(Instant::EPOCH), false),
+        ("S", open(&run("b"), T + Duration::from_mins(1)), false),
+        ("S~Web", foreign(T + Duration::from_mins(1)), false),
     ] {
         let fixture = Fixture::new();
         fixture.put(&at(locked).lock(), &body);
@@ -304,11 +312,11 @@ async fn a_nested_stack_waits_while_cdkd_has_the_lock_of_a_stack_around_it() {
 #[tokio::test(start_paused = true)]
 async fn an_expired_lock_of_a_parent_counts_while_its_holder_still_works() {
     let (fixture, nested) = (Fixture::new(), Run { stack: "S~Data".into(), ..run("a") });
-    fixture.put(&at("S").lock(), &foreign(0));
+    fixture.put(&at("S").lock(), &foreign(Instant::EPOCH));
     let event =
         serde_json::json!({"timestamp": text::iso(T), "eventType": "RESOURCE_SUCCEEDED", "stackName": "S", "logicalId": "Web"});
     fixture.put(&at("S").events("deployment"), &event.to_string());
     assert_eq!(fixture.acquire_all(&nested).await.unwrap_err().run_result, RunResult::LockHeld);
-    fixture.wait(6 * 60_000).await;
+    fixture.wait(Duration::from_mins(6)).await;
     assert_eq!(fixture.acquire_all(&nested).await.unwrap().len(), 1);
 }

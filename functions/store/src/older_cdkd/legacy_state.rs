@@ -7,7 +7,7 @@ use ebb_engine::RunRecord;
 use ebb_model::cdkd::deployment::DEPLOYED_AT;
 use ebb_model::cdkd::id_case::folded;
 use ebb_model::cdkd::state::{Belonging, peek_region};
-use ebb_model::{Bucket, Clock, Layout, Millis, Put, Result, Row, StackKey, StateDoc, text};
+use ebb_model::{Bucket, Clock, Instant, Layout, Put, Result, Row, StackKey, StateDoc, text};
 
 use crate::bucket::if_unchanged;
 use crate::cdkd::state_file::StateFile;
@@ -21,7 +21,7 @@ pub(crate) struct LegacyState<'a> {
     pub(crate) body: &'a [u8],
     pub(crate) etag: &'a str,
     /// When cdkd wrote it.
-    pub(crate) deployed_at: Option<Millis>,
+    pub(crate) deployed_at: Option<Instant>,
 }
 
 impl LegacyState<'_> {
@@ -38,7 +38,7 @@ impl LegacyState<'_> {
         }
         // Its teardown would otherwise delete what the current state has retained.
         if !rest.known.is_empty() {
-            let metadata = self.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.to_string())).into_iter().collect();
+            let metadata = self.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.as_millis().to_string())).into_iter().collect();
             let put = Put { metadata, ..Put::json(doc.without(&rest.known.iter().map(String::as_str).collect())) };
             if_unchanged::write(bucket, clock, &at, put, Some(self.etag)).await.map_err(|error| error.run_error(&at))?;
         }

@@ -79,6 +79,7 @@ mod tests {
     use std::sync::Arc;
 
     use ebb_engine::{Graph, waves};
+    use ebb_model::Instant;
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     use super::*;
@@ -93,12 +94,12 @@ mod tests {
 
     fn record(execution: &str) -> RunRecord {
         let graph = Graph::build(Vec::new()).unwrap();
-        waves::begin(run(execution), &graph, Default::default(), Vec::new(), 7)
+        waves::begin(run(execution), &graph, Default::default(), Vec::new(), Instant::from_millis(7))
     }
 
     #[tokio::test(start_paused = true)]
     async fn only_one_of_two_calls_writes_the_record() {
-        let clock = VirtualClock::starting_at(0);
+        let clock = VirtualClock::starting_at(Instant::EPOCH);
         let bucket = MemoryBucket::plain("b", Arc::new(clock));
         let first = record("a");
         let etag = write(&bucket, &clock, &first, None).await.unwrap();
@@ -113,7 +114,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_record_of_another_execution_or_a_malformed_one_is_an_error() {
-        let clock = VirtualClock::starting_at(0);
+        let clock = VirtualClock::starting_at(Instant::EPOCH);
         let bucket = MemoryBucket::plain("b", Arc::new(clock));
         write(&bucket, &clock, &record("a"), None).await.unwrap();
         assert_eq!(read(&bucket, &run("b")).await.unwrap_err().run_result, RunResult::RunRecordLost);

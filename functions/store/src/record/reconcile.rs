@@ -243,7 +243,7 @@ mod tests {
 
     use ebb_engine::{Graph, Node, Status, waves};
     use ebb_model::text::digest;
-    use ebb_model::{BucketError, BucketErrorKind};
+    use ebb_model::{BucketError, BucketErrorKind, Instant};
     use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
     use super::*;
@@ -253,7 +253,7 @@ mod tests {
 
     /// A bucket with a state, the run record of a step that deletes this state, and the files of a warm container.
     async fn removing() -> (MemoryBucket, VirtualClock, RunRecord, Files) {
-        let clock = VirtualClock::starting_at(0);
+        let clock = VirtualClock::starting_at(Instant::EPOCH);
         let bucket = MemoryBucket::plain("b", Arc::new(clock));
         let key = StackKey::new("cdkd", "S", "us-east-1");
         bucket.raw_put(&key.state(), STATE);
@@ -265,7 +265,7 @@ mod tests {
         }))
         .unwrap();
         let digests = BTreeMap::from([("S".to_owned(), digest(STATE.as_bytes()))]);
-        let mut record = waves::begin(run, &Graph::build(nodes).unwrap(), digests, Vec::new(), 7);
+        let mut record = waves::begin(run, &Graph::build(nodes).unwrap(), digests, Vec::new(), Instant::from_millis(7));
         record.resources.get_mut("S/Queue").unwrap().status = Status::Deleted;
         let after = digest(&trimmed(&file.doc, &record, &key));
         let digests = record.stacks.get_mut("S").unwrap();
@@ -285,7 +285,7 @@ mod tests {
                 "properties": {"KmsKeyId": "k"}, "dependencies": ["Key"]}}}"#;
         let begin = |state: &StateDoc| {
             let graph = Graph::build(Node::all([("S", state)])).unwrap();
-            waves::begin(ebb_testing::run(), &graph, BTreeMap::new(), Vec::new(), 7)
+            waves::begin(ebb_testing::run(), &graph, BTreeMap::new(), Vec::new(), Instant::from_millis(7))
         };
         let state = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
         let mut record = begin(&state);

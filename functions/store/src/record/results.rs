@@ -82,20 +82,27 @@ mod tests {
     use std::sync::Arc;
 
     use ebb_engine::{Graph, Status, TaskOutcome, waves};
+    use ebb_model::Instant;
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     use super::*;
 
     #[tokio::test(start_paused = true)]
     async fn the_results_that_the_record_lacks_are_read_and_those_of_the_run_are_deleted() {
-        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
+        let bucket = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
         let (run, other) = (ebb_testing::run(), Run { run_id: "other".into(), ..ebb_testing::run() });
         for (run, step, id) in [(&run, 3, "S/Old"), (&run, 3, "S/Queue"), (&run, 4, "S~Child/Topic"), (&other, 4, "S/Else")] {
             let result = TaskResult::new(id, step, TaskOutcome::Deleted);
             write(&bucket, run, &result).await.unwrap();
             write(&bucket, run, &TaskResult { already: true, ..result }).await.unwrap();
         }
-        let mut record = waves::begin(run.clone(), &Graph::build(Vec::new()).unwrap(), Default::default(), Vec::new(), 7);
+        let mut record = waves::begin(
+            run.clone(),
+            &Graph::build(Vec::new()).unwrap(),
+            Default::default(),
+            Vec::new(),
+            Instant::from_millis(7),
+        );
         for (id, status) in [("S/Old", Status::Deleted), ("S/Queue", Status::InProgress), ("S~Child/Topic", Status::InFlight)] {
             record.resources.insert(id.into(), ResourceRecord { status, ..ResourceRecord::default() });
         }
@@ -109,7 +116,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_hints_of_a_stopped_sweep_are_deleted_with_the_old_history() {
         // 15 August 2026.
-        let clock = Arc::new(VirtualClock::starting_at(1_786_786_212_123));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::from_millis(1_786_786_212_123)));
         let bucket = MemoryBucket::versioned("b", clock.clone());
         let keys = ["20260701T000000000Z-1a2b3c4d", "20260814T000000000Z-1a2b3c4d"].map(|id| sweep_hints("cdkd", id) + "a.json");
         for key in &keys {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use ebb_engine::{TaskOutcome, TaskResult};
 use ebb_model::provider::progress::PassingError;
+use ebb_model::time::millis;
 use ebb_model::{CallbackContext, Clock, Code, DeleteError, ErrorKind, Progress, Reason};
 use serde_json::json;
 
@@ -41,7 +42,7 @@ async fn each_answer_of_a_provider_has_its_outcome() {
         fixture.will_return(answer.clone());
         let result = fixture.delete().await;
         assert_eq!(result.message.is_some(), outcome != TaskOutcome::Deleted, "{answer:?}");
-        assert_eq!((result.outcome, result.reason, result.callback_delay_ms), (outcome, reason, wait), "{answer:?}");
+        assert_eq!((result.outcome, result.reason, result.callback_delay.map(millis)), (outcome, reason, wait), "{answer:?}");
         assert_eq!(result.already, already);
     }
 }
@@ -85,25 +86,25 @@ async fn the_callback_context_is_kept_until_the_resource_is_deleted() {
 #[tokio::test(start_paused = true)]
 async fn a_delete_in_progress_is_polled_until_max_wait_ms_has_passed() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 3_000;
+    fixture.request.task.max_wait = Duration::from_secs(3);
     fixture.will_return(Ok(Progress::in_progress_with(Duration::from_secs(2), "deleting", json!({ "token": "t" }))));
     fixture.will_return(Ok(Progress::DELETED));
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms), (TaskOutcome::Deleted, 200), "polled before the callback delay has passed");
+    assert_eq!((result.outcome, millis(result.took)), (TaskOutcome::Deleted, 200), "polled before the callback delay has passed");
     assert_eq!(fixture.provider.seen.lock().unwrap()[1].1, json!({ "token": "t" }).into());
 
     for (max_wait, call_count, ms) in
         [(0, 1, 0), (1_000, 6, 1_000), (3_999, 20, 3_800), (25_000, 92, 25_000), (60_000, 101, 30_000)]
     {
         let mut fixture = self::fixture();
-        fixture.request.task.max_wait_ms = max_wait;
+        fixture.request.task.max_wait = Duration::from_millis(max_wait);
         for _ in 0..call_count {
             fixture.will_return(Ok(Progress::in_progress(Duration::from_secs(10), "deleting")));
         }
         let result = fixture.delete().await;
         assert_eq!(
-            (result.outcome, result.callback_delay_ms, result.ms),
-            (TaskOutcome::InProgress, Some(10_000), ms),
+            (result.outcome, result.callback_delay, millis(result.took)),
+            (TaskOutcome::InProgress, Some(Duration::from_secs(10)), ms),
             "{max_wait}"
         );
         assert_eq!(fixture.call_count(), call_count, "{max_wait}");
@@ -113,7 +114,7 @@ async fn a_delete_in_progress_is_polled_until_max_wait_ms_has_passed() {
 #[tokio::test(start_paused = true)]
 async fn the_lock_is_read_again_between_the_polls() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 25_000;
+    fixture.request.task.max_wait = Duration::from_secs(25);
     for _ in 0..92 {
         fixture.will_do(|_, ctx| {
             assert!(ctx.fence.is_open());
@@ -128,18 +129,18 @@ async fn the_lock_is_read_again_between_the_polls() {
 #[tokio::test(start_paused = true)]
 async fn a_changed_callback_context_is_returned_within_ten_seconds() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 25_000;
+    fixture.request.task.max_wait = Duration::from_secs(25);
     for _ in 0..49 {
         fixture.will_return(Ok(Progress::in_progress_with(Duration::from_secs(5), "deleting", json!({ "token": "new" }))));
     }
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, 9_870, 49));
+    assert_eq!((result.outcome, millis(result.took), fixture.call_count()), (TaskOutcome::InProgress, 9_870, 49));
 }
 
 #[tokio::test(start_paused = true)]
 async fn after_an_error_the_worker_waits_for_the_whole_callback_delay() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 25_000;
+    fixture.request.task.max_wait = Duration::from_secs(25);
     let reason = Reason::aws("DependencyViolation");
     let last = PassingError { reason: reason.clone(), since: T, in_use: true, remedy: None, until: None };
     fixture.request.task.callback_context = CallbackContext { error: Some(last), ..CallbackContext::default() };
@@ -148,19 +149,19 @@ async fn after_an_error_the_worker_waits_for_the_whole_callback_delay() {
         fixture.will_return(Err(error(kind, "DependencyViolation")));
     }
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, 20_000, 3));
-    assert_eq!((result.reason, result.callback_delay_ms), (Some(reason), Some(10_000)));
+    assert_eq!((result.outcome, millis(result.took), fixture.call_count()), (TaskOutcome::InProgress, 20_000, 3));
+    assert_eq!((result.reason, result.callback_delay), (Some(reason), Some(Duration::from_secs(10))));
 }
 
 #[tokio::test(start_paused = true)]
 async fn if_the_delay_after_an_error_is_too_long_the_worker_returns_at_once() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 8_000;
+    fixture.request.task.max_wait = Duration::from_secs(8);
     let answer = Progress::in_progress_with(Duration::from_secs(10), "asking it again", json!({ "delivery": 1 }));
     fixture.will_return(Ok(answer.after_error(Code::HandlerFailed, T)));
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, 0, 1));
-    assert_eq!((result.reason, result.callback_delay_ms), (Some(Code::HandlerFailed.into()), Some(10_000)));
+    assert_eq!((result.outcome, millis(result.took), fixture.call_count()), (TaskOutcome::InProgress, 0, 1));
+    assert_eq!((result.reason, result.callback_delay), (Some(Code::HandlerFailed.into()), Some(Duration::from_secs(10))));
 }
 
 /// Even if each call takes some time.
@@ -168,13 +169,17 @@ async fn if_the_delay_after_an_error_is_too_long_the_worker_returns_at_once() {
 async fn the_last_poll_comes_when_max_wait_ms_has_passed() {
     for (max_wait, call_count, ms) in [(500, 2, 600), (1_000, 3, 1_000), (350, 1, 200)] {
         let mut fixture = fixture();
-        fixture.request.task.max_wait_ms = max_wait;
+        fixture.request.task.max_wait = Duration::from_millis(max_wait);
         fixture.provider.takes_ms.store(200, std::sync::atomic::Ordering::SeqCst);
         for _ in 0..call_count {
             fixture.will_return(Ok(Progress::in_progress(Duration::from_secs(10), "deleting")));
         }
         let result = fixture.delete().await;
-        assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, ms, call_count), "{max_wait}");
+        assert_eq!(
+            (result.outcome, millis(result.took), fixture.call_count()),
+            (TaskOutcome::InProgress, ms, call_count),
+            "{max_wait}"
+        );
     }
 }
 
@@ -202,14 +207,14 @@ async fn without_a_delay_the_provider_is_called_again_until_ten_seconds_have_pas
     fixture.provider.takes_ms.store(3_000, Ordering::SeqCst);
     for _ in 0..10 {
         fixture.will_do(|_, ctx| {
-            assert_eq!(ctx.soft_deadline, T + 10_000);
+            assert_eq!(ctx.soft_deadline, T + Duration::from_secs(10));
             assert!(ctx.fence.is_open(), "the lock is read again between the calls");
             Ok(Progress::in_progress(Duration::ZERO, "more objects"))
         });
     }
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.callback_delay_ms), (TaskOutcome::InProgress, Some(0)));
-    assert_eq!((fixture.call_count(), fixture.clock.now()), (4, T + 12_000));
+    assert_eq!((result.outcome, result.callback_delay), (TaskOutcome::InProgress, Some(Duration::ZERO)));
+    assert_eq!((fixture.call_count(), fixture.clock.now()), (4, T + Duration::from_secs(12)));
     assert!(fixture.store.rules.lock_reads.load(Ordering::SeqCst) >= 2);
 }
 

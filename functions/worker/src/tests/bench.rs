@@ -12,7 +12,7 @@ use ebb_engine::{Guardrails, Task, TaskMode, TaskResult};
 use ebb_model::provider::blockers::{Checked, Findings};
 use ebb_model::provider::standing::{Standing, Tags};
 use ebb_model::{
-    Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Millis, Preflight, Progress,
+    Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Instant, Preflight, Progress,
     Provider, Resource, Run, RunError,
 };
 use ebb_runtime::Failure;
@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 
 use crate::{Deps, ProviderFactory, handle};
 
-pub(super) const T: Millis = 1_765_000_000_000;
+pub(super) const T: Instant = Instant::from_millis(1_765_000_000_000);
 
 /// What the provider does in one call.
 type Behavior = Box<dyn Fn(&Resource, &Context<'_>) -> Result<Progress, DeleteError> + Send + Sync>;
@@ -37,8 +37,8 @@ pub(super) struct FakeProvider {
     pub(super) standing: Mutex<Option<Result<Standing, DeleteError>>>,
     /// The tags in AWS, by physical ID. Other resources have none.
     pub(super) tags: Mutex<Vec<(&'static str, Result<Tags, DeleteError>)>>,
-    pub(super) created_at: Mutex<Option<Millis>>,
-    pub(super) oldest_object: Mutex<Option<Millis>>,
+    pub(super) created_at: Mutex<Option<Instant>>,
+    pub(super) oldest_object: Mutex<Option<Instant>>,
     pub(super) protection: Mutex<Option<String>>,
     /// How long each call takes.
     pub(super) takes_ms: AtomicU64,
@@ -57,7 +57,7 @@ impl Provider for FakeProvider {
         Ok(Current::created(*self.created_at.lock().unwrap()))
     }
 
-    async fn has_object_before(&self, _: &Resource, _: &Context<'_>, time: u64) -> Result<bool, DeleteError> {
+    async fn has_object_before(&self, _: &Resource, _: &Context<'_>, time: Instant) -> Result<bool, DeleteError> {
         Ok(self.oldest_object.lock().unwrap().is_some_and(|at| at < time))
     }
 
@@ -175,19 +175,19 @@ pub(crate) fn fixture() -> Fixture {
     let (provider, account) = (Arc::new(FakeProvider::default()), SingleAccount::new(store.clone()));
     let run: Run = serde_json::from_value(json!({
         "runId": "20261130T154512123Z-1a2b3c4d", "execution": "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:t",
-        "owner": "ebb@123456789012:us-east-1/ebb-teardown/t", "timestamp": T - 60_000, "account": "123456789012",
+        "owner": "ebb@123456789012:us-east-1/ebb-teardown/t", "timestamp": T - Duration::from_mins(1), "account": "123456789012",
         "bucket": "state", "bucketRegion": "us-east-1", "prefix": "cdkd", "stack": "Orders", "region": "us-west-2", "dryRun": false
     }))
     .unwrap();
     let task = Task {
         stack_question: None,
-        own_since: 0,
+        own_since: Instant::EPOCH,
         staying_records: Vec::new(),
         id: "Orders/Queue".into(),
         resource_type: "AWS::SQS::Queue".into(),
         step: 4,
-        started_at: T - 5_000,
-        deployed_at: 0,
+        started_at: T - Duration::from_secs(5),
+        deployed_at: Instant::EPOCH,
         parent_stays: false,
         mode: TaskMode::Delete,
         own_contents: None,
@@ -203,7 +203,7 @@ pub(crate) fn fixture() -> Fixture {
         may_empty: Vec::new(),
 
         callback_context: CallbackContext::default(),
-        max_wait_ms: 0,
+        max_wait: Duration::ZERO,
         span: None,
     };
     let guardrails = Guardrails::from_vars(|name| (name == "EBB_APP").then(|| "ebb".to_owned())).unwrap();

@@ -17,7 +17,7 @@ fn assert_closed(fixture: &Fixture, result: &ebb_engine::TaskResult) {
         (TaskOutcome::InProgress, Some("FenceClosed")),
         "{result:?}"
     );
-    assert!(result.callback_delay_ms.is_some() && result.message.is_some());
+    assert!(result.callback_delay.is_some() && result.message.is_some());
     assert_eq!(fixture.call_count(), 0, "no provider was called");
 }
 
@@ -30,7 +30,7 @@ async fn without_a_valid_lock_no_provider_is_called() {
     let deploy = |fixture: &Fixture| LockBody::open(&fixture.identity(), T).to_json().replace("\"destroy\"", "\"deploy\"");
     let earlier = |fixture: &Fixture| {
         let mut other = fixture.identity();
-        other.timestamp -= 1;
+        other.timestamp -= Duration::from_millis(1);
         LockBody::open(&other, T).to_json()
     };
     let bodies: [&dyn Fn(&Fixture) -> String; 6] =
@@ -72,8 +72,10 @@ async fn a_nested_stacks_resource_needs_the_nested_stacks_lock() {
 async fn after_a_slow_read_of_the_state_the_lock_is_read_again() {
     let fixture = fixture();
     fixture.store.rules.state_takes_ms.store(8_000, Ordering::SeqCst);
-    fixture
-        .lock("Orders", &LockBody { expires_at: T + FENCE_MARGIN + 6_000, ..LockBody::open(&fixture.identity(), T) }.to_json());
+    fixture.lock(
+        "Orders",
+        &LockBody { expires_at: T + FENCE_MARGIN + Duration::from_secs(6), ..LockBody::open(&fixture.identity(), T) }.to_json(),
+    );
     assert_closed(&fixture, &fixture.delete().await);
 
     let fixture = self::fixture();
@@ -86,7 +88,7 @@ async fn after_a_slow_read_of_the_state_the_lock_is_read_again() {
 #[tokio::test(start_paused = true)]
 async fn if_the_lock_is_closed_during_a_call_the_provider_is_not_called_again() {
     let mut fixture = fixture();
-    fixture.request.task.max_wait_ms = 10_000;
+    fixture.request.task.max_wait = Duration::from_secs(10);
     let (store, body) = (fixture.store.clone(), LockBody::closed(&fixture.identity(), None, T).to_json());
     let key = fixture.request.run.key().lock();
     fixture.will_do(move |_, ctx| {

@@ -1,5 +1,7 @@
 //! A saving counts until the delete begins.
 
+use std::time::Duration;
+
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Node, TaskOutcome};
@@ -25,7 +27,7 @@ async fn a_bucket_that_is_saved_during_the_run_is_neither_emptied_nor_deleted() 
             fixture.state(stack, json!({logical_id: resource}));
             fixture.will_return(Ok(Progress::DELETED));
 
-            let at = if is_later { run.timestamp + 1 } else { run.timestamp - 1 };
+            let at = if is_later { run.timestamp + Duration::from_millis(1) } else { run.timestamp - Duration::from_millis(1) };
             let state = json!({"version": 9, "resources": {"Uploads": row(BUCKET, saved, json!({}))}}).to_string();
             let state = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
             let (saving, node) = (Run { run_id: run_id("saving", at), ..run }, Node::new(stack, state.row("Uploads").unwrap()));

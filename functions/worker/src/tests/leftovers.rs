@@ -1,11 +1,14 @@
 //! Right before it deletes a leftover, the worker reads the list again and asks AWS who else has it.
 
+use std::time::Duration;
+
 use ebb_engine::TaskOutcome;
 use ebb_engine::stored::list::Entry;
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::provider::standing::Standing;
 use ebb_model::request::OnlyLeftovers;
-use ebb_model::{Code, DeleteError, Preflight, Progress};
+use ebb_model::time::days;
+use ebb_model::{Code, DeleteError, Instant, Preflight, Progress};
 use serde_json::json;
 
 use super::bench::{T, fixture};
@@ -15,7 +18,7 @@ async fn delete(standing: Result<Standing, DeleteError>, dismissed: bool) -> (Ta
     let mut fixture = fixture();
     let entry = json!({
         "kind": "retained", "cause": "neededByData", "id": "Orders/Key", "type": "AWS::KMS::Key", "identifier": {},
-        "physicalId": "11111111-1111-1111-1111-111111111111", "why": "", "leftAt": T - 1, "runId": "r", "dismissed": dismissed,
+        "physicalId": "11111111-1111-1111-1111-111111111111", "why": "", "leftAt": T - Duration::from_millis(1), "runId": "r", "dismissed": dismissed,
     });
     let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
     fixture.store.memory.raw_put(&fixture.request.run.key().leftovers(), json!({"version": 2, "entries": [entry]}).to_string());
@@ -52,7 +55,7 @@ async fn a_leftover_whose_row_has_a_newer_schema_goes_only_while_that_is_accepte
         let (key, id) = (fixture.request.run.key(), "11111111-1111-1111-1111-111111111111");
         let entry = json!({
             "kind": "retained", "cause": "neededByData", "id": "Orders/Key", "type": "AWS::KMS::Key", "identifier": {},
-            "physicalId": id, "why": "", "leftAt": T - 1, "runId": "r", "savedRow": {"under": "Orders/Key"},
+            "physicalId": id, "why": "", "leftAt": T - Duration::from_millis(1), "runId": "r", "savedRow": {"under": "Orders/Key"},
         });
         let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
         let row = json!({"resourceType": "AWS::KMS::Key", "physicalId": id, "properties": {}});
@@ -72,13 +75,12 @@ async fn a_leftover_whose_row_has_a_newer_schema_goes_only_while_that_is_accepte
 
 #[tokio::test(start_paused = true)]
 async fn a_confirmation_deletes_no_table_that_is_newer_than_the_one_that_left_the_state() {
-    const DAY: u64 = 86_400_000;
-    for (created_at, deletes) in [(T - 3 * DAY, 1), (T - DAY, 0)] {
+    for (created_at, deletes) in [(T - days(3), 1), (T - days(1), 0)] {
         let mut fixture = fixture();
         let key = fixture.request.run.key();
         let entry = json!({
-            "kind": "orphan", "id": "Orders/Old", "type": "AWS::DynamoDB::Table", "physicalId": "old", "why": "", "leftAt": T - 1,
-            "runId": "r", "savedRow": {"under": "Orders/Old"}, "identifier": {"createdBefore": T - 2 * DAY},
+            "kind": "orphan", "id": "Orders/Old", "type": "AWS::DynamoDB::Table", "physicalId": "old", "why": "", "leftAt": T - Duration::from_millis(1),
+            "runId": "r", "savedRow": {"under": "Orders/Old"}, "identifier": {"createdBefore": T - days(2)},
             "wasCandidate": true, "confirmable": true,
         });
         let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
@@ -104,18 +106,22 @@ async fn a_confirmation_deletes_no_table_that_is_newer_than_the_one_that_left_th
 }
 
 /// The outcome of the delete of a renamed resource in a run with `madeWithin`. A deployment ran from `T - 900_000` on.
-async fn delete_orphan(resource_type: &str, is_create_seen: bool, created_at: Option<u64>, oldest_object: u64) -> TaskOutcome {
+async fn delete_orphan(
+    resource_type: &str,
+    is_create_seen: bool,
+    created_at: Option<Instant>,
+    oldest_object: Instant,
+) -> TaskOutcome {
     let mut fixture = fixture();
-    let made =
-        json!({"after": T - 900_000, "before": T - 800_000, "isCreateSeen": is_create_seen, "lastDeployedAt": T - 700_000});
+    let made = json!({"after": T - Duration::from_mins(15), "before": T - Duration::from_secs(800), "isCreateSeen": is_create_seen, "lastDeployedAt": T - Duration::from_secs(700)});
     let entry = json!({
-        "kind": "orphan", "id": "Orders/Old", "type": resource_type, "physicalId": "old", "why": "", "leftAt": T - 1, "runId": "r",
-        "cause": "orphan", "identifier": {"createdBefore": T - 700_000}, "wasCandidate": true, "made": made,
+        "kind": "orphan", "id": "Orders/Old", "type": resource_type, "physicalId": "old", "why": "", "leftAt": T - Duration::from_millis(1), "runId": "r",
+        "cause": "orphan", "identifier": {"createdBefore": T - Duration::from_secs(700)}, "wasCandidate": true, "made": made,
     });
     let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
     fixture.store.memory.raw_put(&fixture.request.run.key().leftovers(), json!({"version": 8, "entries": [entry]}).to_string());
     (fixture.request.task.id, fixture.request.task.resource_type) = (format!("Orders/{name}"), resource_type.into());
-    let within = json!({"from": T - 2_000_000, "until": T});
+    let within = json!({"from": T - Duration::from_secs(2000), "until": T});
     let options = json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "madeWithin": within});
     fixture.request.run.options = serde_json::from_value(options).unwrap();
     let variables = [("EBB_APP", "ebb"), ("EBB_ALLOW_DELETE_RETAINED", "*")];
@@ -131,13 +137,14 @@ async fn delete_orphan(resource_type: &str, is_create_seen: bool, created_at: Op
 #[tokio::test(start_paused = true)]
 async fn with_dates_a_leftover_goes_only_if_aws_agrees_that_their_deployment_has_made_it() {
     let (table, bucket) = ("AWS::DynamoDB::Table", "AWS::S3::Bucket");
-    let (during, before_deployment, before_opening) = (T - 850_000, T - 1_000_000, T - 3_000_000);
+    let (during, before_deployment, before_opening) =
+        (T - Duration::from_secs(850), T - Duration::from_secs(1000), T - Duration::from_mins(50));
     for (resource_type, is_create_seen, created_at, oldest_object, goes) in [
-        (table, true, Some(during), 0, true),
-        (table, false, Some(during), 0, true),
-        (table, true, Some(before_opening), 0, false),
-        (table, true, Some(before_deployment), 0, false),
-        (table, false, None, 0, false),
+        (table, true, Some(during), Instant::EPOCH, true),
+        (table, false, Some(during), Instant::EPOCH, true),
+        (table, true, Some(before_opening), Instant::EPOCH, false),
+        (table, true, Some(before_deployment), Instant::EPOCH, false),
+        (table, false, None, Instant::EPOCH, false),
         (bucket, true, Some(during), during, true),
         (bucket, true, Some(during), before_opening, false),
         (bucket, false, Some(during), during, false),

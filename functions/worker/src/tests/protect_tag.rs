@@ -5,7 +5,7 @@ use std::time::Duration;
 use ebb_engine::{TaskMode, TaskOutcome};
 use ebb_model::provider::blockers::{Action, Finding};
 use ebb_model::provider::standing::Tags;
-use ebb_model::{Code, DeleteError, ErrorKind, Preflight, Progress, Reason};
+use ebb_model::{Code, DeleteError, ErrorKind, Instant, Preflight, Progress, Reason};
 use serde_json::{Value, json};
 
 use super::bench::{Fixture, fixture, row};
@@ -70,7 +70,7 @@ async fn a_tag_stops_the_emptying_of_a_store_but_not_a_delete_that_aws_has_accep
     let mut fixture = bucket(Ok(protect("true")));
     fixture.request.task.callback_context.provider = Some(json!({"emptying": true}));
     assert_eq!(end(&fixture).await, stopped(TaskOutcome::Skipped, Code::Guarded));
-    fixture.request.task.callback_context.requested_at = Some(1);
+    fixture.request.task.callback_context.requested_at = Some(Instant::from_millis(1));
     assert_eq!(end(&fixture).await, DELETED);
 }
 

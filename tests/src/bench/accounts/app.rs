@@ -9,7 +9,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ebb_engine::Guardrails;
 use ebb_model::aws::Services;
-use ebb_model::{Clock, End, Execution, Executions, Millis, RunError};
+use ebb_model::{Clock, End, Execution, Executions, Instant, RunError};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_runtime::machines::ListedExecution;
@@ -41,7 +41,7 @@ pub(crate) struct App {
 struct Counted {
     execution: Execution,
     events: u64,
-    ended_at: Option<Millis>,
+    ended_at: Option<Instant>,
 }
 
 impl App {
@@ -209,7 +209,7 @@ impl App {
                 ebb_service::handlers::finalizer::handle(read(payload)?, &deps).await
             }
         };
-        self.note(|most| &mut most.function_ms, clock.now() - began);
+        self.note(|most| &mut most.function_time, clock.now() - began);
         answer
     }
 }
@@ -220,12 +220,12 @@ struct StepFunctions(Arc<App>);
 #[async_trait]
 impl Executions for StepFunctions {
     async fn describe(&self, arn: &str) -> Result<Option<Execution>, RunError> {
-        self.0.organization.call(TIMES.call.ms).await;
+        self.0.organization.call(TIMES.call.takes).await;
         Ok(held(&self.0.executions).get(arn).map(|counted| counted.execution.clone()))
     }
 
     async fn start_keeper(&self, teardown_arn: &str, input: &Value) -> Result<(), RunError> {
-        self.0.organization.call(TIMES.call.ms).await;
+        self.0.organization.call(TIMES.call.takes).await;
         drop(self.0.start("keeper", Some(ebb_runtime::runs::parse_arn(teardown_arn)?.name), input.clone()));
         Ok(())
     }
@@ -252,11 +252,11 @@ impl Host for Running {
         self.app.note(|most| &mut most.payload_bytes, value.to_string().len());
     }
 
-    fn jitter(&self, most: Millis) -> Duration {
-        Duration::from_millis(most / 2)
+    fn jitter(&self, most: Duration) -> Duration {
+        most / 2
     }
 
-    fn now(&self) -> Millis {
+    fn now(&self) -> Instant {
         self.app.organization.clock.now()
     }
 
@@ -266,8 +266,8 @@ impl Host for Running {
 
     async fn invoke(&self, resource: &str, parameters: Value) -> Result<Value, Fault> {
         let app = &self.app;
-        let start = if resource.starts_with("arn:") { 0 } else { TIMES.cold_start.ms };
-        app.organization.call(TIMES.task.ms + start).await;
+        let start = if resource.starts_with("arn:") { Duration::ZERO } else { TIMES.cold_start.takes };
+        app.organization.call(TIMES.task.takes + start).await;
         match resource {
             START | START_AND_WAIT => {
                 let (machine, input) = (parameters["StateMachineArn"].as_str().unwrap_or_default(), &parameters["Input"]);

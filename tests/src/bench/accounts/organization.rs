@@ -7,15 +7,15 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_model::aws::Defaults;
-use ebb_model::{Accounts, Bucket, Caller, Clock, Millis, Result, RunResult, StateBucket, Target, account_of_role};
+use ebb_model::time::days;
+use ebb_model::{Accounts, Bucket, Caller, Clock, Instant, Result, RunResult, StateBucket, Target, account_of_role};
 use ebb_testing::{ACCOUNT, FaultyBucket, MemoryBucket, VirtualClock};
 use serde_json::{Value, json};
 
 use crate::bench::latency::TIMES;
 use crate::bench::lock::RequestCounter;
 
-const T: Millis = 1_765_000_000_000;
-const DAY: Millis = 86_400_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 const STACKS: usize = 10;
 const RESOURCES: usize = 4;
 
@@ -69,9 +69,9 @@ impl Organization {
     }
 
     /// Counts a request, and waits for its answer.
-    pub(super) async fn call(&self, takes: Millis) {
+    pub(super) async fn call(&self, takes: Duration) {
         self.calls.fetch_add(1, Ordering::Relaxed);
-        self.clock.sleep(Duration::from_millis(takes)).await;
+        self.clock.sleep(takes).await;
     }
 
     /// The requests since the last call of this function.
@@ -89,7 +89,7 @@ fn state(account: &str, name: &str, n: usize) -> Value {
         (format!("Topic{n}"), row)
     };
     let resources: serde_json::Map<String, Value> = (0..RESOURCES).map(topic).collect();
-    json!({"version": 11, "stackName": name, "region": "us-east-1", "lastModified": T - 4 * DAY, "resources": resources})
+    json!({"version": 11, "stackName": name, "region": "us-east-1", "lastModified": T - days(4), "resources": resources})
 }
 
 fn account_of(target: Option<&Target>) -> &str {
@@ -111,7 +111,7 @@ impl Sessions {
         let role = target.map_or("", |target| target.role_arn.as_str());
         let is_new = self.assumed.lock().unwrap_or_else(PoisonError::into_inner).insert(role.to_owned());
         if is_new {
-            self.organization.call(TIMES.call.ms).await;
+            self.organization.call(TIMES.call.takes).await;
         }
         let bucket =
             if self.organization.roles == Roles::Work { self.organization.buckets.get(account_of(target)) } else { None };
@@ -128,7 +128,7 @@ impl Accounts for Sessions {
 
     async fn account(&self, target: Option<&Target>, _: &str) -> Result<String> {
         self.assume(target).await?;
-        self.organization.call(TIMES.call.ms).await;
+        self.organization.call(TIMES.call.takes).await;
         Ok(account_of(target).to_owned())
     }
 
@@ -136,7 +136,7 @@ impl Accounts for Sessions {
     async fn find_bucket(&self, at: Caller<'_>, name: Option<&str>, _: Option<&str>) -> Result<StateBucket> {
         let bucket = self.assume(at.target).await?;
         for _ in 0..if name.is_some() { 1 } else { 3 } {
-            self.organization.call(TIMES.s3_read.ms).await;
+            self.organization.call(TIMES.s3_read.takes).await;
         }
         Ok(StateBucket { name: bucket.name().to_owned(), region: "us-east-1".to_owned(), warnings: Vec::new() })
     }

@@ -5,11 +5,12 @@ mod previews;
 
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use ebb_api::query::Dates;
+use ebb_model::time::days;
 use ebb_runtime::Failure;
-use previews::{DAY, DAYS, Reference, STACKS, put};
+use previews::{DAYS, Reference, STACKS, put};
 use serde::Serialize;
 use serde_json::json;
 
@@ -68,7 +69,7 @@ async fn among_previews(lists: usize, living_stacks: usize) -> Result<App, Failu
     for number in 0..living_stacks / STACKS.len() {
         files.extend(reference.living(FIRST_LIVING + number));
     }
-    let now = reference.pushed_at + (DAYS + 1) * DAY;
+    let now = reference.pushed_at + days(DAYS + 1);
     let app = App::starting_at(now, &[("EBB_ALLOW_DELETE_RETAINED", "Preview-*")], RequestCounter::as_on_aws())?;
     put(&app, &files);
     Ok(app)
@@ -92,7 +93,7 @@ impl Meter<'_> {
         self.one("leftovers, none due", calls::leftovers(app, None, Dates::Exact)).await?;
         self.one("leftovers STACK", calls::leftovers(app, Some(DEAD_STACK), Dates::Earliest)).await?;
 
-        app.services.clock.sleep(Duration::from_millis(15 * DAY)).await;
+        app.services.clock.sleep(days(15)).await;
         self.one("tidy, all due", calls::tidy(app, self.lists.min(app.guardrails.max_stacks))).await?;
         self.one("leftovers, all due", calls::leftovers(app, None, Dates::Exact)).await?;
         // The waits for S3 would end the forecast of the longest backlog early, and hide what its last nights cost.
@@ -120,7 +121,7 @@ impl Meter<'_> {
             lists: self.lists,
             processor_seconds: real_start.elapsed().as_secs_f64(),
             requests: self.app.bucket.rules.taken().len(),
-            seconds_waiting: (self.app.services.clock.now() - virtual_start) as f64 / 1000.0,
+            seconds_waiting: (self.app.services.clock.now() - virtual_start).as_secs_f64(),
         });
         Ok(())
     }

@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use ebb_model::Millis;
+use ebb_model::Instant;
+use ebb_model::time::days;
 use ebb_runtime::Failure;
 use serde::Deserialize;
 use serde_json::json;
@@ -16,7 +17,6 @@ const FIRST_PUSH: &str = include_str!("../../../reference/0.390.2/first.jsonl");
 const PLATFORM: &str = include_str!("../../../reference/0.390.2/platform.jsonl");
 /// In the order of their teardowns.
 pub(super) const STACKS: [&str; 3] = ["Web", "Api", "Data"];
-pub(super) const DAY: Millis = 86_400_000;
 /// The teardowns are spread over so many days, which is less than the age for which the guide's `tidy` waits.
 pub(super) const DAYS: u64 = 10;
 
@@ -25,7 +25,7 @@ pub(super) type Files = BTreeMap<String, Bytes>;
 #[derive(Deserialize)]
 struct Recorded {
     key: String,
-    at: Millis,
+    at: Instant,
     body: Option<String>,
 }
 
@@ -34,12 +34,12 @@ pub(super) struct Reference {
     pub(super) platform: Files,
     /// The IDs that AWS has chosen for the preview.
     ids: Vec<String>,
-    pub(super) pushed_at: Millis,
+    pub(super) pushed_at: Instant,
 }
 
 impl Reference {
     pub(super) fn read() -> Result<Reference, Failure> {
-        let mut reference = Reference { preview: Vec::new(), platform: Files::new(), ids: Vec::new(), pushed_at: 0 };
+        let mut reference = Reference { preview: Vec::new(), platform: Files::new(), ids: Vec::new(), pushed_at: Instant::EPOCH };
         for line in PLATFORM.lines().chain(FIRST_PUSH.lines()) {
             let Recorded { key, at, body } = serde_json::from_str(line).map_err(|error| failure(&error.to_string()))?;
             let Some(body) = body.map(|body| body.replace("000000000000", ebb_testing::ACCOUNT)) else { continue };
@@ -70,7 +70,7 @@ impl Reference {
 
     /// What the teardowns of its stacks leave in the bucket, without their records and reports, which no other run reads.
     pub(super) async fn dead(&self, number: usize) -> Result<Files, Failure> {
-        let app = App::starting_at(self.pushed_at + DAY * (1 + number as u64 % DAYS), &[], RequestCounter::default())?;
+        let app = App::starting_at(self.pushed_at + days(1 + number as u64 % DAYS), &[], RequestCounter::default())?;
         put(&app, &self.living(number));
         put(&app, &self.platform);
         for stack in STACKS.map(|stack| format!("Preview-{number}-{stack}")) {

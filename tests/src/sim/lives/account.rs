@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use serde_json::{Map, Value, json};
 
 use super::Part;
@@ -79,7 +80,7 @@ impl fmt::Debug for Id {
 /// A resource or a snapshot.
 #[derive(Clone, Debug, Default)]
 pub struct Thing {
-    pub created_at: Millis,
+    pub created_at: Instant,
     pub unique_id: Option<(&'static str, String)>,
     /// Those of its last deployment.
     pub properties: Map<String, Value>,
@@ -95,11 +96,11 @@ pub struct Thing {
     /// The CloudFormation stack that has imported it.
     pub cloudformation_stack: Option<String>,
     /// When such a stack was deleted, and has retained it.
-    pub let_go_at: Option<Millis>,
+    pub let_go_at: Option<Instant>,
 }
 
 impl Thing {
-    pub(super) fn from_part(part: &Part, now: Millis) -> Thing {
+    pub(super) fn from_part(part: &Part, now: Instant) -> Thing {
         let attribute = UNIQUE_IDS.iter().find(|(known_type, _)| part.id().is(known_type)).map(|(_, attribute)| *attribute);
         let unique_id = attribute.and_then(|name| Some((name, part.row["attributes"][name].as_str()?.to_owned())));
         Thing { created_at: now, unique_id, key: part.key().cloned(), properties: part.properties().clone(), ..Thing::default() }
@@ -175,13 +176,13 @@ pub(super) struct Contents {
     pub(super) things: BTreeMap<Id, Thing>,
     pub(super) deletions: Vec<Deletion>,
     /// The bucket in memory has only one time for all its objects.
-    written: BTreeMap<String, Millis>,
+    written: BTreeMap<String, Instant>,
     pub(super) denies: Option<Denies>,
 }
 
 impl Contents {
     /// Creates the resource, or adopts the one that exists.
-    pub(super) fn deploy(&mut self, part: &Part, now: Millis) {
+    pub(super) fn deploy(&mut self, part: &Part, now: Instant) {
         let (id, new) = (part.id(), Thing::from_part(part, now));
         if id.is(ACCOUNT_SETTING) {
             self.things.retain(|other, _| !other.is(ACCOUNT_SETTING));
@@ -193,13 +194,13 @@ impl Contents {
     }
 
     /// A function writes a line. Lambda makes the group if it is missing.
-    pub(super) fn log(&mut self, function: &Part, now: Millis) {
+    pub(super) fn log(&mut self, function: &Part, now: Instant) {
         let group = function.log_group();
         self.things.entry(group.id()).or_insert_with(|| Thing::from_part(&group, now));
     }
 
     /// Takes a snapshot of a database or a table that exists. `None` if its type has no snapshots.
-    pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Millis) -> Option<Id> {
+    pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Instant) -> Option<Id> {
         let backup_type = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
         let snapshot = Id::plain(backup_type.or(ebb_catalog::copies::snapshot_of(&database.resource_type))?, name);
         let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
@@ -241,13 +242,13 @@ impl Account {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn note_write(&self, key: &str, at: Millis) {
+    pub fn note_write(&self, key: &str, at: Instant) {
         self.contents().written.insert(key.to_owned(), at);
     }
 
     /// S3's `Last-Modified`.
-    pub fn written_at(&self, key: &str) -> Option<Millis> {
-        self.contents().written.get(key).map(|at| at / 1000 * 1000)
+    pub fn written_at(&self, key: &str) -> Option<Instant> {
+        self.contents().written.get(key).map(|at| at.start_of(Duration::from_secs(1)))
     }
 
     pub fn denies(&self, operation: &str, key: &str) -> bool {

@@ -10,20 +10,21 @@ mod runs;
 mod saving;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::time::{days, millis};
 
 use super::Part;
 use super::account::Id;
 use super::oracle::Oracle;
-use super::story::{DAY, Story};
+use super::story::Story;
 use crate::sim::rng::Rng;
 use crate::sim::scenario::{EventDelivery, Rates, Scenario};
 
 const STACKS: [&str; 4] = ["cdkd/PreviewA", "cdkd/PreviewB", "team/PreviewC", "team/PreviewD"];
 const STEPS: usize = 30;
 /// No story takes longer until its last stack goes.
-const LONGEST_STORY: Millis = 200 * DAY;
+const LONGEST_STORY: Duration = days(200);
 
 /// The result of one seed.
 pub struct Told {
@@ -52,7 +53,7 @@ pub fn run_with_pushes(seed: u64) -> Told {
 fn tell(seed: u64, steps: usize, end: fn(&mut Generator)) -> Told {
     let (drawn, has_faults) = (Scenario::draw(seed), seed.is_multiple_of(2));
     let scenario = match has_faults {
-        true => Scenario { faults_until: LONGEST_STORY, ..drawn },
+        true => Scenario { faults_until: millis(LONGEST_STORY), ..drawn },
         false => Scenario { faults_until: 0, rates: Rates::default(), event_delivery: EventDelivery::Prompt, ..drawn },
     };
     let mut generator = Generator {

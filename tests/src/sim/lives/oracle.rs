@@ -11,7 +11,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 
 use super::Part;
 use super::account::{Deletion, FUNCTION, Id, KEY, LOG_GROUP, Thing};
@@ -32,14 +32,14 @@ enum Use {
     NotSeen,
     Seen,
     /// The first run that could find it unused began at this time.
-    Ended(Millis),
+    Ended(Instant),
 }
 
 /// What is true of a resource that exists.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
     /// The stacks that have left it, and when their teardown began. An adoption that a run has seen ends an entry.
-    pub(super) entries: BTreeMap<String, Millis>,
+    pub(super) entries: BTreeMap<String, Instant>,
     /// The `DeletionPolicy` with which it was left last.
     policy: String,
     /// What it has needed whenever a teardown left it, and the keys that it has named in a run about them.
@@ -62,9 +62,9 @@ pub(super) struct Known {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Asked {
     pub(super) stack: String,
-    pub(super) began: Millis,
+    pub(super) began: Instant,
     /// For a run of leftovers: the latest time at which they may have been left.
-    pub(super) left_before: Option<Millis>,
+    pub(super) left_before: Option<Instant>,
     pub(super) delete_retained: bool,
 }
 
@@ -277,7 +277,7 @@ impl Oracle {
     }
 
     /// A teardown has deleted the state. What still exists is left.
-    pub(super) fn ended(&mut self, stack: &str, began: Millis, delete_retained: bool, is_calm: bool) {
+    pub(super) fn ended(&mut self, stack: &str, began: Instant, delete_retained: bool, is_calm: bool) {
         let life = self.lives[stack].clone();
         for part in life.parts.iter().chain(&life.orphans) {
             let needs: Vec<Id> = needs_of(part).into_iter().filter(|need| self.can_be_marked(need)).collect();
@@ -296,7 +296,7 @@ impl Oracle {
     }
 
     /// A run about the list of this stack begins. Even if it is disturbed, it may find that a use has ended.
-    pub(super) fn will_look_at(&mut self, stack: &str, now: Millis) {
+    pub(super) fn will_look_at(&mut self, stack: &str, now: Instant) {
         for id in self.listed_by(stack) {
             let is_unused = self.living_users(&id).is_empty();
             let known = self.known.entry(id).or_default();

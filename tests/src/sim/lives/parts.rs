@@ -1,7 +1,7 @@
 //! The resources of a story, with the rows that cdkd writes for CDK's constructs. A name is unique in its story, and gives the same
 //! resource each time.
 
-use ebb_model::text;
+use ebb_model::{Instant, text};
 use serde_json::{Map, Value, json};
 
 use super::account::{ACCOUNT_SETTING, FUNCTION, GLOBAL_TABLE, Id, KEY, LOG_GROUP, Thing};
@@ -87,7 +87,7 @@ impl Part {
 
     /// Another table or database with the same name.
     pub fn namesake(&self) -> Part {
-        let (attribute, _) = Thing::from_part(self, 0).unique_id.expect("a type with a unique ID");
+        let (attribute, _) = Thing::from_part(self, Instant::EPOCH).unique_id.expect("a type with a unique ID");
         self.clone().attribute(attribute, uuid(&self.row["attributes"].to_string()))
     }
 

@@ -68,7 +68,7 @@ impl Provider for AccountProvider {
         let is_member = id.is("AWS::RDS::DBInstance") && thing.properties.contains_key("DBClusterIdentifier");
         let name = ctx.callback_context.final_snapshot.as_deref();
         if resource.snapshot && !is_member && name.is_none() {
-            let final_snapshot = Some(format!("{}-final-{}", id.physical_id, ctx.run.timestamp));
+            let final_snapshot = Some(format!("{}-final-{}", id.physical_id, ctx.run.timestamp.as_millis()));
             let context = CallbackContext { final_snapshot, ..CallbackContext::default() };
             return Ok(Progress::in_progress_with(Duration::ZERO, "the delete will take a snapshot", context));
         }
@@ -101,7 +101,7 @@ impl Provider for AccountProvider {
         let (id, thing) = self.read(resource).await?;
         Ok(match name {
             _ if ebb_catalog::registry::setting(name).is_some() => Current::setting(self.account().contents().value_of(&id)),
-            FUNCTION => Current::unique(None, "", &format!("{}@{}", id.physical_id, thing.created_at)),
+            FUNCTION => Current::unique(None, "", &format!("{}@{}", id.physical_id, thing.created_at.as_millis())),
             "AWS::KMS::Alias" => {
                 let key = thing.properties["TargetKeyId"].as_str().and_then(|key| key.rsplit('/').next());
                 Current::unique(None, "TargetKeyId", key.unwrap_or_default())

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_api::saving::UndoAnswer;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::request::saving::Saving;
 use ebb_testing::reference::events_of_push;
 use serde_json::{Value, json};
@@ -88,7 +88,7 @@ impl Story {
     }
 
     /// Writes the events of this push of the reference preview. Returns its start.
-    pub fn record_push(&mut self, stack: &str, push: &str) -> Millis {
+    pub fn record_push(&mut self, stack: &str, push: &str) -> Instant {
         self.tell(format!("a push reaches {stack}, and ends like {push}"));
         let now = self.now();
         let (key, body) = events_of_push(&key_of(stack), push, now);
@@ -136,7 +136,7 @@ impl Story {
     pub fn begin_deployment(&mut self, stack: &str) {
         self.tell(format!("cdkd locks {stack}"));
         let now = self.now();
-        let lock = json!({"owner": "ci@runner:4242", "timestamp": now, "expiresAt": now + 1_800_000, "operation": "deploy"});
+        let lock = json!({"owner": "ci@runner:4242", "timestamp": now, "expiresAt": now + Duration::from_mins(30), "operation": "deploy"});
         self.put_object(&key_of(stack).lock(), &lock);
     }
 

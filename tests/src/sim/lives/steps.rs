@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use ebb_model::time::days;
 use ebb_testing::push_at_taken_name;
 use serde_json::{Value, json};
 
 use super::account::{FUNCTION, Id, Thing};
-use super::story::{DAY, Story, key_of};
+use super::story::{Story, key_of};
 use super::{Part, parts};
 
 /// What a stack was last deployed with.
@@ -109,7 +110,7 @@ impl Story {
             }
             let mut contents = self.account().contents();
             if part.deletion_policy() == "Snapshot" {
-                contents.take_snapshot(&part.id(), &format!("{}-by-cdkd-{now}", part.physical_id()), now);
+                contents.take_snapshot(&part.id(), &format!("{}-by-cdkd-{}", part.physical_id(), now.as_millis()), now);
             }
             contents.remove(&part.id());
         }
@@ -123,7 +124,7 @@ impl Story {
         self.pass_days(1);
         self.tell(format!("that deployment has failed at the name of {:?}", table.id()));
         let (now, _inside) = (self.now(), self.runtime.enter());
-        for (key, body) in push_at_taken_name(&key_of(stack), &table.logical_id, table.physical_id(), now - DAY) {
+        for (key, body) in push_at_taken_name(&key_of(stack), &table.logical_id, table.physical_id(), now - days(1)) {
             self.sim.bucket.raw_put(&key, body);
             self.account().note_write(&key, now);
         }
@@ -137,7 +138,7 @@ impl Story {
 
     pub fn take_snapshot(&mut self, database: &Part) -> Id {
         self.tell(format!("someone takes a snapshot of {:?}", database.id()));
-        let name = format!("{}-by-hand-{}", database.physical_id(), self.now());
+        let name = format!("{}-by-hand-{}", database.physical_id(), self.now().as_millis());
         self.account().contents().take_snapshot(&database.id(), &name, self.now()).expect("a type with snapshots")
     }
 

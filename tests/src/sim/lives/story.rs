@@ -9,7 +9,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_engine::stored::list::Entry;
-use ebb_model::{Millis, StackKey};
+use ebb_model::time::days;
+use ebb_model::{Instant, StackKey};
 use serde_json::{Map, Value, json};
 use tokio::runtime::{Builder, Runtime};
 
@@ -28,9 +29,8 @@ use crate::sim::scenario::{EventDelivery, Rates, Scenario};
 use crate::sim::shapes;
 use crate::sim::world::Sim;
 
-pub(super) const DAY: Millis = 86_400_000;
 /// How long the guide's schedule `tidy` leaves a leftover alone.
-pub(super) const TWO_WEEKS: Millis = 14 * DAY;
+pub(super) const TWO_WEEKS: Duration = days(14);
 
 pub struct Story {
     pub(super) runtime: Runtime,
@@ -141,7 +141,7 @@ impl Story {
                 account.contents().log(&part, now);
             }
         }
-        state["lastModified"] = now.into();
+        state["lastModified"] = now.as_millis().into();
         self.write_state(key, Some(&state));
         account.note_write(&key.state(), now);
         self.wait(Duration::from_secs(600));
@@ -216,7 +216,7 @@ impl Story {
 
     pub fn pass_days(&mut self, days: u64) {
         self.tell(format!("{days} days pass"));
-        self.wait(Duration::from_millis(days * DAY));
+        self.wait(ebb_model::time::days(days));
     }
 
     /// `ebb leftovers dismiss` of a resource that the list of this stack has.
@@ -307,7 +307,7 @@ impl Story {
                 self.steps.push(format!("    the person hears {}", self.heard.answer));
             };
             tokio::join!(stop, ask);
-            while (sim.executions.any_running() || !sim.truth.is_idle()) && sim.now() < begun + DAY {
+            while (sim.executions.any_running() || !sim.truth.is_idle()) && sim.now() < begun + days(1) {
                 sim.sleep(Duration::from_secs(20)).await;
             }
             sim.check(Invariant::Progress, !sim.executions.any_running(), || format!("{name} still runs after a day"));
@@ -340,7 +340,7 @@ impl Story {
 
     pub(super) fn tell(&mut self, step: String) {
         let _inside = self.runtime.enter();
-        self.steps.push(format!("day {:>3}: {step}", self.sim.elapsed() / DAY));
+        self.steps.push(format!("day {:>3}: {step}", self.sim.elapsed().as_secs() / days(1).as_secs()));
     }
 }
 
@@ -350,7 +350,7 @@ impl Story {
         self.sim.account.get().expect("set by Story::of")
     }
 
-    pub fn now(&self) -> Millis {
+    pub fn now(&self) -> Instant {
         let _inside = self.runtime.enter();
         self.sim.now()
     }
@@ -369,7 +369,7 @@ impl Story {
             .contents()
             .things
             .get(&part.id())
-            .is_some_and(|thing| thing.unique_id == Thing::from_part(part, 0).unique_id)
+            .is_some_and(|thing| thing.unique_id == Thing::from_part(part, Instant::EPOCH).unique_id)
     }
 
     pub fn snapshots_of(&self, database: &Part) -> usize {

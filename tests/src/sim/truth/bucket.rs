@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_engine::{RunRecord, Status, migrate};
-use ebb_model::{Millis, RunResult};
+use ebb_model::{Instant, RunResult};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -40,7 +41,7 @@ struct ResourceProgress {
 
 impl Truth {
     /// An object was read.
-    pub fn bucket_read(&self, actor: &Actor, key: &str, body: Option<&[u8]>, served: Millis) {
+    pub fn bucket_read(&self, actor: &Actor, key: &str, body: Option<&[u8]>, served: Instant) {
         if actor.name == "worker" && key.ends_with("/lock.json") {
             self.facts().readings.insert((actor.invocation, key.to_owned()), (Lock::parse(body), served));
         }
@@ -123,7 +124,8 @@ impl Truth {
                 (Some(before), Some(after)) => before.name() == after.name(),
                 // Released by its run, or taken over after its lease ended.
                 (Some(before), None) => {
-                    actor.run.as_ref() == Some(&before.name()) || (actor.name == "planner" && before.expires_at <= now + 1_000)
+                    actor.run.as_ref() == Some(&before.name())
+                        || (actor.name == "planner" && before.expires_at <= now + Duration::from_secs(1))
                 }
             };
             sim.check(Invariant::Neighbour, harmless, || {

@@ -1,5 +1,7 @@
 //! What the simulation checks when a call to AWS starts, takes effect and ends: the fence, the order and the snapshots.
 
+use std::time::Duration;
+
 use super::Truth;
 use crate::sim::aws::{Behaviour, Call, Shown};
 use crate::sim::invariants::Invariant;
@@ -34,15 +36,15 @@ impl Truth {
             Some((Some(lock), served)) => {
                 lock.name() == run
                     && lock.is_open()
-                    && now - served <= 10_000
-                    && lock.expires_at.saturating_sub(now) + 1_100 >= 60_000
+                    && now - *served <= Duration::from_secs(10)
+                    && lock.expires_at - now + Duration::from_millis(1_100) >= Duration::from_mins(1)
             }
             _ => false,
         };
         sim.check(Invariant::Fence, fresh, || format!("(a) {call:?} {id} starts after the worker read the lock as {reading:?}"));
-        let open = if held && closed.is_none() { true } else { closed.is_some_and(|at| now - at <= 10_000) };
+        let open = if held && closed.is_none() { true } else { closed.is_some_and(|at| now - at <= Duration::from_secs(10)) };
         sim.check(Invariant::Fence, open, || {
-            format!("(b) {call:?} {id} starts {} ms after its lock was closed", closed.map_or(-1, |at| (now - at) as i64))
+            format!("(b) {call:?} {id} starts {:?} after its lock was closed", closed.map(|at| now - at))
         });
         let deployment = sim.aws.resources().get(id).map_or(0, |resource| resource.deployment);
         sim.check(Invariant::Neighbour, known.is_none_or(|known| deployment <= known), || {
@@ -120,8 +122,8 @@ impl Truth {
             let Some(run) = facts.calls.remove(&(actor.invocation, id.to_owned())) else { return };
             facts.closed.get(&(run, key)).copied()
         };
-        sim.check(Invariant::Fence, closed.is_none_or(|at| now - at <= 75_000), || {
-            format!("(c) a call on {id} ends {} ms after its lock was closed", now - closed.unwrap_or(now))
+        sim.check(Invariant::Fence, closed.is_none_or(|at| now - at <= Duration::from_secs(75)), || {
+            format!("(c) a call on {id} ends {:?} after its lock was closed", now - closed.unwrap_or(now))
         });
     }
 

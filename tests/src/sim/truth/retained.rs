@@ -1,5 +1,7 @@
 //! What the simulation checks of retained resources: which of them a run may change, and what they keep.
 
+use std::time::Duration;
+
 use ebb_engine::RunRecord;
 
 use super::Truth;
@@ -24,7 +26,7 @@ impl Truth {
         let named: Vec<String> = named.collect();
         let mut facts = self.facts();
         // An older run may have written its policies into states that are replaced by now. Its clock may be ahead.
-        if facts.replaced_at == 0 || run.timestamp > facts.replaced_at + 600_000 {
+        if !facts.replaced_at.is_set() || run.timestamp > facts.replaced_at + Duration::from_mins(10) {
             facts.retained_in_state.extend(named.iter().cloned());
         }
         facts.ever_retained.extend(named);

@@ -1,6 +1,8 @@
 //! Single runs of the recorded pushes, for any stack of the preview, so that a test can put together pushes of its own.
 
-use ebb_model::Millis;
+use std::time::Duration;
+
+use ebb_model::Instant;
 use ebb_model::id::execution::start_of_run;
 
 use super::{API, DATA, Shift, run_of};
@@ -19,7 +21,7 @@ impl Deployment {
     /// What cdkd has written when the run has ended. A new state is that of the recorded `Api`, so the caller takes only its date.
     ///
     /// The run takes `delay` longer than the recorded one.
-    pub fn files(self, stack: &str, started_at: Millis, delay: Millis) -> Vec<RecordedVersion> {
+    pub fn files(self, stack: &str, started_at: Instant, delay: Duration) -> Vec<RecordedVersion> {
         let push = match self {
             Deployment::Changes => "api-changed",
             Deployment::ChangesNothing => "unchanged",
@@ -36,10 +38,10 @@ impl Deployment {
     }
 
     /// What cdkd has written while the run works: its lock, and its first event.
-    pub fn files_at_start(self, stack: &str, started_at: Millis) -> Vec<RecordedVersion> {
-        let mut files = recorded_run("killed-in-data", DATA, stack, started_at, 0);
+    pub fn files_at_start(self, stack: &str, started_at: Instant) -> Vec<RecordedVersion> {
+        let mut files = recorded_run("killed-in-data", DATA, stack, started_at, Duration::ZERO);
         files.retain(|file| file.key.ends_with("/lock.json"));
-        let mut events = self.files(stack, started_at, 0).into_iter().find(|file| run_of(file).is_some()).unwrap();
+        let mut events = self.files(stack, started_at, Duration::ZERO).into_iter().find(|file| run_of(file).is_some()).unwrap();
         events.body = events.body.map(|body| body.split_inclusive('\n').take(1).collect());
         files.push(events);
         files
@@ -47,7 +49,7 @@ impl Deployment {
 }
 
 /// The files of the stack `recorded` in a push, as if they were those of `stack`.
-fn recorded_run(push: &str, recorded: &str, stack: &str, started_at: Millis, delay: Millis) -> Vec<RecordedVersion> {
+fn recorded_run(push: &str, recorded: &str, stack: &str, started_at: Instant, delay: Duration) -> Vec<RecordedVersion> {
     let mut versions = versions_in(&format!("../reference/{TODAY}/{push}.jsonl")).unwrap();
     versions.retain(|version| version.key.contains(recorded));
     let from = versions.iter().find_map(run_of).and_then(start_of_run).unwrap();
@@ -57,7 +59,7 @@ fn recorded_run(push: &str, recorded: &str, stack: &str, started_at: Millis, del
         version.key = version.key.replace(recorded, stack);
         version.body = version.body.as_ref().map(|body| body.replace(recorded, stack));
         // The recorded date has whole seconds, so it can lie before the start.
-        version.at = version.at.max(started_at + delay).next_multiple_of(1000);
+        version.at = Instant::from_secs(version.at.max(started_at + delay).as_millis().div_ceil(1000));
     }
     versions
 }

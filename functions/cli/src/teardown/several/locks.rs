@@ -5,12 +5,14 @@
 //!
 //! A deployment can also create another of the named stacks, so the command finds out only afterwards which of them exist.
 
+use std::time::Duration;
+
 use ebb_engine::RunOutput;
 use ebb_engine::stack_order::locks::{AmongLocked, is_locked, judge};
 use ebb_model::cause::refusal::Locked;
 use ebb_model::cause::warning::Warning;
 use ebb_model::request::saving::plan_that_only_saves;
-use ebb_model::{Millis, Refusal, Request, RunResult, StackRef, WarningKind};
+use ebb_model::{Instant, Refusal, Request, RunResult, StackRef, WarningKind};
 use ebb_render::advice::step::WHEN_FREE;
 
 use super::{Planned, RequestedStack};
@@ -23,16 +25,16 @@ use crate::teardown::steps::{Mode, Ready, Steps};
 pub(super) const IN_PLAN: &str = "while one of these stacks is locked, ebb destroy also refuses those that have a key or data";
 
 /// When the wait ends. `None` if the command does not wait.
-pub(super) fn deadline(steps: &Steps<'_>, request: &Request) -> Option<Millis> {
+pub(super) fn deadline(steps: &Steps<'_>, request: &Request) -> Option<Instant> {
     let seconds = request.options.lock_wait;
     if seconds == 0 || steps.mode == Mode::OnlyPlan {
         return None;
     }
-    Some(clock::now().saturating_add(seconds.saturating_mul(1000)))
+    Some(clock::now() + Duration::from_secs(seconds))
 }
 
 /// Repeats the dry run of a locked stack until it finds no lock, or until the `deadline`.
-pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) -> Result<()> {
+pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Instant) -> Result<()> {
     let waiting = format!("Waiting for the lock of {}, at most until {}", locked.asked.stack.as_str(), clock::when(deadline));
     steps.screen.text("", format!("{waiting}. No teardown starts meanwhile."));
     let _busy = steps.screen.busy(waiting);
@@ -40,8 +42,12 @@ pub(super) async fn wait(steps: &Steps<'_>, locked: &Planned, deadline: Millis) 
     loop {
         let waited = clock::since(began);
         // Each dry run by event sends a mail.
-        let pause = if steps.route.is_by_event() { waited.max(60_000) } else { (waited / 4).clamp(1_000, 120_000) };
-        let left = deadline.saturating_sub(clock::now());
+        let pause = if steps.route.is_by_event() {
+            waited.max(Duration::from_mins(1))
+        } else {
+            (waited / 4).clamp(Duration::from_secs(1), Duration::from_mins(2))
+        };
+        let left = deadline - clock::now();
         clock::sleep(pause.min(left)).await;
         if left <= pause || !is_locked(&steps.plan(&locked.asked).await?.ended.output, true) {
             return Ok(());

@@ -9,7 +9,7 @@ use ebb_engine::stack_order::locks::{is_locked, named_with, with_waiting};
 use ebb_engine::stack_order::named::NamedStack;
 use ebb_engine::stack_order::{Edge, named};
 use ebb_engine::{RunOutput, stack_order};
-use ebb_model::{Request, RunResult, StackRef};
+use ebb_model::{Instant, Request, RunResult, StackRef};
 use futures::stream;
 use futures::stream::{StreamExt, TryStreamExt};
 
@@ -106,7 +106,7 @@ impl<'a> FirstPlans<'a> {
         if !steps.has_several {
             return Ok(FirstPlans::default());
         }
-        let deadline = locks::deadline(steps, &requests[0]).unwrap_or(0);
+        let deadline = locks::deadline(steps, &requests[0]).unwrap_or(Instant::EPOCH);
         let mut plans = FirstPlans::default();
         // The holder of a lock can change every tie, and go on to another stack. So all dry runs are made again after a wait.
         loop {

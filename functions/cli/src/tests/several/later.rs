@@ -1,8 +1,8 @@
 //! What happens to a preview after the command has ended.
 
-use ebb_tests::team::{Deployment, LockHolder, Preview, STACKS};
+use std::time::Duration;
 
-use super::situation::MINUTE;
+use ebb_tests::team::{Deployment, LockHolder, Preview, STACKS};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Later {
@@ -46,12 +46,12 @@ impl Later {
                 }
             }
             Later::Push(stacks, deployment) => {
-                preview.wait(24 * 60 * MINUTE).await;
+                preview.wait(Duration::from_hours(24)).await;
                 for stack in stacks {
                     preview.deploy(stack, deployment).await;
                 }
             }
         }
-        preview.wait(MINUTE).await;
+        preview.wait(Duration::from_mins(1)).await;
     }
 }

@@ -1,10 +1,11 @@
 //! `ebb destroy --yes` for only one of the stacks, which needs no dry run.
 
+use std::time::Duration;
+
 use ebb_model::request::is_dry_run_name;
 use ebb_tests::team::{API, DATA, InstalledEbb, Obstacle, Preview, Ties, WEB};
 
 use super::session::Session;
-use super::situation::MINUTE;
 
 fn session(ties: Ties, obstacle: Obstacle) -> Session {
     let preview = Preview::deployed(ties);
@@ -21,7 +22,7 @@ struct Traces {
 }
 
 async fn traces(session: &Session) -> Traces {
-    session.preview.wait(10 * MINUTE).await;
+    session.preview.wait(Duration::from_mins(10)).await;
     let all = session.ebb.executions("teardown");
     let dry_runs = all.iter().filter(|one| is_dry_run_name(&one.name)).count();
     let failed = all.iter().filter(|one| one.failed).count();

@@ -11,7 +11,7 @@ use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture, S
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_types::body::SdkBody;
 use clap::{CommandFactory, FromArgMatches};
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_tests::team::{InstalledEbb, Preview};
 use futures::StreamExt;
 use futures::channel::{mpsc, oneshot};
@@ -163,6 +163,6 @@ fn machine_in(call: &Value) -> &str {
     call["stateMachineArn"].as_str().unwrap().rsplit('-').next().unwrap()
 }
 
-fn seconds(at: Millis) -> f64 {
-    at as f64 / 1000.0
+fn seconds(at: Instant) -> f64 {
+    at.as_millis() as f64 / 1000.0
 }

@@ -9,7 +9,6 @@ use super::session::{Ran, Session};
 
 /// The stacks have this in common, so the tables leave it out.
 pub(super) const PREFIX: &str = "Preview-42-";
-pub(super) const MINUTE: Duration = Duration::from_secs(60);
 
 const LOCKS: [&[&str]; 5] = [&[], &[DATA], &[API], &[WEB], &[DATA, API]];
 const MODES: [Mode; 4] = [Mode::Plan, Mode::Ask, Mode::Yes, Mode::WaitRunsOut];
@@ -102,7 +101,7 @@ impl Situation {
         }
         if self.is_second_try {
             session.run(&self.command()).await;
-            session.preview.wait(10 * MINUTE).await;
+            session.preview.wait(Duration::from_mins(10)).await;
             session.ebb.mails();
         }
         let earlier = session.ebb.executions("teardown").into_iter().map(|one| one.execution).collect();
@@ -113,7 +112,7 @@ impl Situation {
         } else {
             (self.lock(&session).await, session.run(&line).await)
         };
-        session.preview.wait(5 * MINUTE).await;
+        session.preview.wait(Duration::from_mins(5)).await;
         let mails = session.ebb.mails();
         Played { session, ran, holders, mails, earlier }
     }
@@ -128,7 +127,7 @@ impl Situation {
 
     /// A sweep by age does not choose a stack whose deployment has begun. So this one begins with the first teardown.
     async fn lock_during_sweep(&self, session: &Session) -> Vec<LockHolder> {
-        let deadline = session.preview.now() + 60_000;
+        let deadline = session.preview.now() + Duration::from_mins(1);
         while !self.locked.is_empty() && session.ebb.executions("teardown").is_empty() {
             assert!(session.preview.now() < deadline, "the sweep has started no teardown");
             session.preview.wait(Duration::from_millis(100)).await;

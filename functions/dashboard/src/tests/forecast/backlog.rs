@@ -1,14 +1,16 @@
 //! The forecast while more lists are due than a schedule takes in one start.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
+use ebb_model::time::days;
 use ebb_service::forecast::{Backlog, Forecaster, Rehearsal, RehearsedFate, Round, Subject};
 
 use super::*;
 
 fn leave_tables(fixture: &Fixture, rng: &mut Rng, stack: &str, region: &str) {
     let name = format!("{}-{region}-orders", stack.replace('~', "-"));
-    let entries = [0, 1].map(|n| table(stack, &format!("{name}-{n}"), T - rng.u64(..10) * DAY));
+    let entries = [0, 1].map(|n| table(stack, &format!("{name}-{n}"), T - days(rng.u64(..10))));
     fixture.put(&list_key_in(stack, region), &json!({"version": 4, "entries": entries}));
 }
 
@@ -32,7 +34,7 @@ async fn the_dates_of_a_long_backlog_are_those_of_the_real_sweeps() {
                 _ => {}
             }
             if rng.u8(..3) == 0 {
-                keep(&fixture, &stack, T + rng.u64(1..200) * HOUR);
+                keep(&fixture, &stack, T + Duration::from_hours(rng.u64(1..200)));
             }
         }
         let limited = |mut select: Value| {
@@ -45,7 +47,7 @@ async fn the_dates_of_a_long_backlog_are_those_of_the_real_sweeps() {
         let real = live(&fixture, &schedules, true).await;
         for (name, next) in said {
             assert_eq!(next.deletes_at(), real.get(&name).copied(), "{name} with seed {seed}: {next:?}");
-            late += usize::from(next.deletes_at() > Some(T + 8 * DAY));
+            late += usize::from(next.deletes_at() > Some(T + days(8)));
         }
     }
     assert!(late > 50, "the backlogs are too short: {late} late");
@@ -56,7 +58,7 @@ async fn a_later_start_judges_only_the_front_of_the_queue() {
     let fixture = Fixture::new();
     for n in 10..50 {
         let stack = format!("P{n}");
-        leave(&fixture, &stack, &[table(&stack, &format!("orders-{n}"), T - n * DAY)]);
+        leave(&fixture, &stack, &[table(&stack, &format!("orders-{n}"), T - days(n))]);
     }
     let deps = &fixture.deps;
     let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };

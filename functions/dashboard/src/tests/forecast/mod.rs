@@ -5,6 +5,7 @@ mod teardowns;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_api::list::{Next, Stacks};
 use ebb_api::payload::PlannerRequest;
@@ -14,7 +15,8 @@ use ebb_engine::sweep::payload::{SelectRequest, SelectedSweep};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_model::aws::Services;
 use ebb_model::cdkd::keys::retained_mark;
-use ebb_model::{Millis, RunResult};
+use ebb_model::time::days;
+use ebb_model::{Instant, RunResult};
 use ebb_testing::VirtualClock;
 use fastrand::Rng;
 use serde_json::{Value, json};
@@ -22,10 +24,8 @@ use serde_json::{Value, json};
 use crate::testing::{Fixture, T, nightly};
 use crate::{StoredSchedule, query};
 
-const HOUR: Millis = 3_600_000;
-const DAY: Millis = 24 * HOUR;
-const MIDNIGHT: Millis = T - T % DAY;
-const TONIGHT: Millis = MIDNIGHT + 22 * HOUR;
+const MIDNIGHT: Instant = Instant::from_millis(1_797_465_600_000);
+const TONIGHT: Instant = Instant::from_millis(1_797_544_800_000);
 
 fn state_key(stack: &str) -> String {
     format!("cdkd/{stack}/us-east-1/state.json")
@@ -43,20 +43,20 @@ fn queue_url(stack: &str) -> String {
     format!("https://sqs.us-east-1.amazonaws.com/123456789012/{stack}-jobs")
 }
 
-fn deploy(fixture: &Fixture, stack: &str, at: Millis, properties: &Value) {
+fn deploy(fixture: &Fixture, stack: &str, at: Instant, properties: &Value) {
     let queue = json!({"physicalId": queue_url(stack), "resourceType": "AWS::SQS::Queue", "properties": properties});
     let state =
         json!({"version": 9, "stackName": stack, "region": "us-east-1", "lastModified": at, "resources": {"Jobs": queue}});
     fixture.put(&state_key(stack), &state);
 }
 
-fn keep(fixture: &Fixture, stack: &str, until: Millis) {
+fn keep(fixture: &Fixture, stack: &str, until: Instant) {
     fixture.put(&format!("ebb/kept/cdkd/{stack}/us-east-1.json"), &json!(Kept::new(until, "Ana", "demo", T)));
 }
 
-fn table(stack: &str, name: &str, left_at: Millis) -> Value {
+fn table(stack: &str, name: &str, left_at: Instant) -> Value {
     json!({"kind": "retained", "cause": "neededByStack", "id": format!("{stack}/Table"), "type": "AWS::DynamoDB::Table",
-        "physicalId": name, "identifier": {}, "why": "", "leftAt": left_at, "runId": left_at.to_string()})
+        "physicalId": name, "identifier": {}, "why": "", "leftAt": left_at, "runId": left_at.as_millis().to_string()})
 }
 
 fn leave(fixture: &Fixture, stack: &str, entries: &[Value]) {
@@ -102,7 +102,7 @@ async fn ask(fixture: &Fixture, of: &str, question: Value) -> BTreeMap<String, N
 }
 
 /// Runs the planner's steps of a sweep that starts `at` this time. Returns the chosen stacks as its selection has them.
-pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, at: Millis) -> Vec<Value> {
+pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, at: Instant) -> Vec<Value> {
     let services = Services { clock: Arc::new(VirtualClock::starting_at(at)), ..fixture.deps.services.clone() };
     let planner = ebb_service::deps::PlannerDeps::new(services, fixture.deps.guardrails.clone());
     let step = async |request| Box::pin(ebb_service::handlers::planner::handle(request, &planner)).await.unwrap();
@@ -119,9 +119,9 @@ pub(super) async fn really_chosen(fixture: &Fixture, input: &Value, name: &str, 
 struct Generated {
     stored: StoredSchedule,
     input: Value,
-    notice: Millis,
+    notice: Duration,
     /// Counted without the code that reads expressions.
-    starts: Vec<Millis>,
+    starts: Vec<Instant>,
 }
 
 /// The schedules end after so many days, so that the test can run all their starts.
@@ -140,26 +140,32 @@ fn schedule(rng: &mut Rng, n: usize, request: fn(Value) -> Value, has_tags: bool
         _ => {}
     }
     let (hour, notice) = (rng.u64(..24), [0, 0, 5, 24, 60][rng.usize(..5)]);
-    let daily = (0..DAYS).map(|day| MIDNIGHT + day * DAY + hour * HOUR);
-    let (expression, mut starts): (String, Vec<Millis>) = match rng.u8(..3) {
+    let daily = (0..DAYS).map(|day| MIDNIGHT + days(day) + Duration::from_hours(hour));
+    let (expression, mut starts): (String, Vec<Instant>) = match rng.u8(..3) {
         0 => (format!("cron(0 {hour} * * ? *)"), daily.collect()),
         // 1 January 1970 was a Thursday.
-        1 => (format!("cron(0 {hour} ? * MON-FRI *)"), daily.filter(|at| ![2, 3].contains(&(at / DAY % 7))).collect()),
-        _ => (format!("rate({} hours)", hour + 12), (0..2 * DAYS).map(|n| MIDNIGHT + n * (hour + 12) * HOUR).collect()),
+        1 => {
+            (format!("cron(0 {hour} ? * MON-FRI *)"), daily.filter(|at| ![2, 3].contains(&(at.as_secs() / 86_400 % 7))).collect())
+        }
+        _ => (
+            format!("rate({} hours)", hour + 12),
+            (0..2 * DAYS).map(|n| MIDNIGHT + Duration::from_hours(n * (hour + 12))).collect(),
+        ),
     };
-    let (input, last) = (json!({"noticeHours": notice, "request": request}), MIDNIGHT + DAYS * DAY - 1);
+    let (input, last) = (json!({"noticeHours": notice, "request": request}), MIDNIGHT + days(DAYS) - Duration::from_millis(1));
     starts.retain(|at| (T..=last).contains(at));
     let mut stored = StoredSchedule { name: format!("s{n}"), first: MIDNIGHT, last: Some(last), ..nightly(&input) };
     stored.definition.expression = expression;
-    Generated { stored, input, notice: notice * HOUR, starts }
+    Generated { stored, input, notice: Duration::from_hours(notice), starts }
 }
 
 fn populate(fixture: &Fixture, rng: &mut Rng, is_of_leftovers: bool) {
     let stacks = ["A1", "B1", "A2", "B2", "A3", "C1"];
     for (n, stack) in stacks.iter().enumerate() {
         if is_of_leftovers {
-            let mut entries: Vec<_> =
-                (0..rng.u8(1..3)).map(|n| table(stack, &format!("{stack}-orders-{n}"), T - rng.u64(..150) * HOUR)).collect();
+            let mut entries: Vec<_> = (0..rng.u8(1..3))
+                .map(|n| table(stack, &format!("{stack}-orders-{n}"), T - Duration::from_hours(rng.u64(..150))))
+                .collect();
             if rng.u8(..4) == 0 {
                 entries[0]["usedBy"] = json!(["cdkd/Gone/us-east-1"]);
             }
@@ -167,19 +173,19 @@ fn populate(fixture: &Fixture, rng: &mut Rng, is_of_leftovers: bool) {
         } else {
             let used = (n > 0 && rng.u8(..3) == 0).then(|| queue_url(stacks[rng.usize(..n)]));
             let properties = json!({"Tags": [{"Key": "ttl", "Value": format!("{}d", rng.u8(1..9))}], "QueueUrl": used});
-            deploy(fixture, stack, T - rng.u64(..150) * HOUR, &properties);
+            deploy(fixture, stack, T - Duration::from_hours(rng.u64(..150)), &properties);
         }
         if rng.u8(..4) == 0 {
-            keep(fixture, stack, T + rng.u64(1..200) * HOUR);
+            keep(fixture, stack, T + Duration::from_hours(rng.u64(1..200)));
         }
     }
 }
 
 /// When the first teardown of each stack or table starts. The test deletes what a teardown would.
-async fn live(fixture: &Fixture, schedules: &[Generated], is_of_leftovers: bool) -> BTreeMap<String, Millis> {
+async fn live(fixture: &Fixture, schedules: &[Generated], is_of_leftovers: bool) -> BTreeMap<String, Instant> {
     let mut starts: Vec<_> = schedules.iter().flat_map(|one| one.starts.iter().map(move |at| (*at, one))).collect();
     starts.sort_by_key(|(at, _)| *at);
-    let mut deleted: BTreeMap<String, Millis> = BTreeMap::new();
+    let mut deleted: BTreeMap<String, Instant> = BTreeMap::new();
     let mut lists: BTreeMap<String, String> = BTreeMap::new();
     for (at, schedule) in starts {
         for (name, _) in deleted.iter().filter(|(_, time)| **time < at) {
@@ -198,7 +204,7 @@ async fn live(fixture: &Fixture, schedules: &[Generated], is_of_leftovers: bool)
             let list = list_key_in(chosen["stack"].as_str().unwrap(), chosen["region"].as_str().unwrap());
             for name in names {
                 lists.insert(name.as_str().unwrap().to_owned(), list.clone());
-                let time = deleted.entry(name.as_str().unwrap().to_owned()).or_insert(Millis::MAX);
+                let time = deleted.entry(name.as_str().unwrap().to_owned()).or_insert(Instant::MAX);
                 *time = (at + schedule.notice).min(*time);
             }
         }
@@ -220,7 +226,7 @@ async fn compare(kind: &str, request: fn(Value) -> Value) {
         for (name, next) in forecast_of_one(&fixture, kind, named).await {
             let exact = said[&name].deletes_at();
             if is_of_leftovers {
-                assert!(next.deletes_at().unwrap_or(Millis::MAX) <= exact.unwrap_or(Millis::MAX), "{name} with seed {seed}");
+                assert!(next.deletes_at().unwrap_or(Instant::MAX) <= exact.unwrap_or(Instant::MAX), "{name} with seed {seed}");
             } else if name == named {
                 assert_eq!(next.deletes_at(), exact, "{name} with seed {seed}");
             } else {
@@ -232,7 +238,7 @@ async fn compare(kind: &str, request: fn(Value) -> Value) {
         for (name, next) in said {
             assert_eq!(next.deletes_at(), real.get(&name).copied(), "{name} with seed {seed}: {next:?}");
             assert_eq!(matches!(next, Next::Stays { .. }), !real.contains_key(&name), "{name} with seed {seed}: {next:?}");
-            late += usize::from(next.deletes_at() > Some(T + 4 * DAY));
+            late += usize::from(next.deletes_at() > Some(T + days(4)));
             staying += usize::from(next.deletes_at().is_none());
         }
     }
@@ -252,18 +258,18 @@ async fn the_date_of_a_leftover_is_the_first_on_which_a_sweep_chooses_it() {
 #[tokio::test(start_paused = true)]
 async fn a_young_a_kept_and_a_needed_stack_have_their_dates_and_a_warm_function_reads_no_state() {
     let fixture = Fixture::new();
-    deploy(&fixture, "Pr-Young", T - DAY, &json!({"QueueUrl": queue_url("Pr-Needed")}));
+    deploy(&fixture, "Pr-Young", T - days(1), &json!({"QueueUrl": queue_url("Pr-Needed")}));
     for stack in ["Pr-Kept", "Pr-Needed", "Pr-Old", "Staging"] {
-        deploy(&fixture, stack, T - 9 * DAY, &json!({}));
+        deploy(&fixture, stack, T - days(9), &json!({}));
     }
-    keep(&fixture, "Pr-Kept", T + 300 * DAY);
+    keep(&fixture, "Pr-Kept", T + days(300));
     let due = StoredSchedule { name: "due".into(), ..nightly(&sweep(json!({"dueTag": "until"}))) };
     fixture.schedule([due, nightly(&sweep(json!({"exclude": ["Staging"], "olderThan": "3d"})))]);
     forecast(&fixture, "stacks").await;
     fixture.requests();
     let said = forecast(&fixture, "stacks").await;
-    let days = ["Pr-Old", "Pr-Young", "Pr-Needed", "Pr-Kept"].map(|stack| said[stack].deletes_at().unwrap() - TONIGHT);
-    assert_eq!(days, [0, 2 * DAY, 2 * DAY, 300 * DAY]);
+    let later = ["Pr-Old", "Pr-Young", "Pr-Needed", "Pr-Kept"].map(|stack| said[stack].deletes_at().unwrap() - TONIGHT);
+    assert_eq!(later, [0, 2, 2, 300].map(days));
     let why = "the schedule due leaves it, because no resource has the tag until; the schedule nightly leaves it, because `exclude` matches it";
     assert_eq!(said["Staging"], Next::Stays { why: why.into(), is_problem: false });
     let requests = fixture.requests();
@@ -273,14 +279,14 @@ async fn a_young_a_kept_and_a_needed_stack_have_their_dates_and_a_warm_function_
 #[tokio::test(start_paused = true)]
 async fn a_leftover_without_a_date_says_why() {
     let fixture = Fixture::new();
-    let mut entries = ["shop-due", "shop-used", "shop-retained"].map(|name| table("Shop", name, T - 9 * DAY));
+    let mut entries = ["shop-due", "shop-used", "shop-retained"].map(|name| table("Shop", name, T - days(9)));
     entries[2]["cause"] = "deletionPolicy".into();
     leave(&fixture, "Shop", &entries);
-    deploy(&fixture, "Reports", T - DAY, &json!({"TableName": "shop-used"}));
+    deploy(&fixture, "Reports", T - days(1), &json!({"TableName": "shop-used"}));
     assert!(forecast(&fixture, "leftovers").await.values().all(|next| matches!(next, Next::Stays { .. })));
     fixture.schedule([nightly(&tidy(json!({"olderThan": "14d"})))]);
     let said = forecast(&fixture, "leftovers").await;
-    assert_eq!(said["shop-due"].deletes_at(), Some(TONIGHT + 5 * DAY));
+    assert_eq!(said["shop-due"].deletes_at(), Some(TONIGHT + days(5)));
     assert!(matches!(&said["shop-used"], Next::Needed { why, .. } if why.contains("Reports")), "{said:?}");
     assert!(matches!(&said["shop-retained"], Next::Stays { why, .. } if why.contains("eleteRetained")), "{said:?}");
     let page = fixture.call(json!({"action": "leftovers"}), json!({})).await;
@@ -299,10 +305,10 @@ async fn announce(fixture: &Fixture, request: Value) {
 #[tokio::test(start_paused = true)]
 async fn an_announced_leftover_is_saved_only_by_a_keep_that_outlasts_the_notice() {
     let fixture = Fixture::new();
-    leave(&fixture, "Shop", &[table("Shop", "shop-old", T - 9 * DAY), table("Shop", "shop-young", T - 2 * DAY)]);
+    leave(&fixture, "Shop", &[table("Shop", "shop-old", T - days(9)), table("Shop", "shop-young", T - days(2))]);
     announce(&fixture, tidy(json!({"olderThan": "3d"}))).await;
-    for (days, at) in [(1, Some(T + 2 * DAY)), (3, None)] {
-        keep(&fixture, "Shop", T + days * DAY);
+    for (days, at) in [(1, Some(T + days(2))), (3, None)] {
+        keep(&fixture, "Shop", T + ebb_model::time::days(days));
         let said = forecast(&fixture, "leftovers").await;
         assert_eq!((said["shop-old"].deletes_at(), said["shop-young"].deletes_at()), (at, None));
     }
@@ -311,7 +317,7 @@ async fn an_announced_leftover_is_saved_only_by_a_keep_that_outlasts_the_notice(
 #[tokio::test(start_paused = true)]
 async fn the_dashboard_warns_of_a_keep_that_expires_during_the_notice() {
     let fixture = Fixture::new();
-    deploy(&fixture, "Shop", T - 9 * DAY, &json!({}));
+    deploy(&fixture, "Shop", T - days(9), &json!({}));
     announce(&fixture, sweep(json!({"olderThan": "3d"}))).await;
     for (days, warns) in [("1", true), ("3", false)] {
         let action = json!({"action": "keep", "stack": "Shop", "region": "us-east-1"});
@@ -323,20 +329,20 @@ async fn the_dashboard_warns_of_a_keep_that_expires_during_the_notice() {
 #[tokio::test(start_paused = true)]
 async fn the_leftovers_of_a_kept_stack_need_no_attention() {
     let fixture = Fixture::new();
-    let mut entry = table("Shop", "orders", T - 9 * DAY);
+    let mut entry = table("Shop", "orders", T - days(9));
     entry["stuck"] = json!({"why": "deletion protection is on"});
     leave(&fixture, "Shop", &[entry]);
     let needs_attention = async || fixture.call(json!({"action": "leftovers"}), json!({})).await.contains("Needs attention");
     assert!(needs_attention().await);
-    keep(&fixture, "Shop", T + DAY);
+    keep(&fixture, "Shop", T + days(1));
     assert!(!needs_attention().await);
 }
 
 /// A schedule takes one list a night, and that of `Older` first.
 fn two_lists() -> Fixture {
     let fixture = Fixture::new();
-    leave(&fixture, "Older", &[table("Older", "carts", T - 30 * DAY)]);
-    leave(&fixture, "Shop", &[table("Shop", "orders", T - 20 * DAY)]);
+    leave(&fixture, "Older", &[table("Older", "carts", T - days(30))]);
+    leave(&fixture, "Shop", &[table("Shop", "orders", T - days(20))]);
     fixture.schedule([nightly(&tidy(json!({"olderThan": "14d", "limit": 1})))]);
     fixture
 }
@@ -350,7 +356,7 @@ async fn a_named_stack_gets_the_earliest_date_without_the_other_lists() {
     assert!(!requests.iter().any(|request| request.contains("Older")), "{requests:?}");
     // The command of 0.4.0 cannot say "at the earliest".
     let released = json!({"question": "leftovers", "place": {}, "stack": "Shop"});
-    assert_eq!(ask(&fixture, "leftovers", released).await["orders"], scheduled(TONIGHT + DAY, false));
+    assert_eq!(ask(&fixture, "leftovers", released).await["orders"], scheduled(TONIGHT + days(1), false));
 }
 
 #[tokio::test(start_paused = true)]
@@ -370,7 +376,7 @@ async fn the_forecast_ends_when_the_named_stack_has_its_date() {
     let mut fixture = Fixture::new();
     fixture.deps.guardrails.max_stacks = 1;
     for (stack, days) in [("Old", 9), ("Young-1", 1), ("Young-2", 1)] {
-        deploy(&fixture, stack, T - days * DAY, &json!({}));
+        deploy(&fixture, stack, T - ebb_model::time::days(days), &json!({}));
     }
     fixture.schedule([nightly(&sweep(json!({"olderThan": "3d"})))]);
     for (word, reaches_the_refused_start) in [("old", false), ("young-1", true)] {
@@ -385,7 +391,7 @@ async fn after_too_many_due_lists_a_later_one_has_no_date_either() {
     let mut fixture = Fixture::new();
     fixture.deps.guardrails.max_stacks = 2;
     for (n, days) in [20, 20, 20, 20, 20, 20, 5].into_iter().enumerate() {
-        leave(&fixture, &format!("P{n}"), &[table(&format!("P{n}"), &format!("orders-{n}"), T - days * DAY)]);
+        leave(&fixture, &format!("P{n}"), &[table(&format!("P{n}"), &format!("orders-{n}"), T - ebb_model::time::days(days))]);
     }
     fixture.schedule([nightly(&tidy(json!({"olderThan": "14d"})))]);
     let said = forecast(&fixture, "leftovers").await;
@@ -396,13 +402,13 @@ async fn after_too_many_due_lists_a_later_one_has_no_date_either() {
 #[tokio::test(start_paused = true)]
 async fn a_forecast_that_takes_too_long_still_lists_the_leftovers_and_promises_nothing() {
     let fixture = Fixture::new();
-    let mut entry = table("Shop", "orders", T - 20 * DAY);
+    let mut entry = table("Shop", "orders", T - days(20));
     entry["savedRow"] = json!({"under": "Shop/Table"});
     let rows = ebb_model::StackKey::new("cdkd", "Shop", "us-east-1").saved_rows(entry["runId"].as_str().unwrap());
     *fixture.bucket.rules.hanging.lock().unwrap() = Some(rows);
     leave(&fixture, "Shop", &[entry]);
     fixture.schedule([nightly(&tidy(json!({"olderThan": "14d"})))]);
     assert_eq!(forecast(&fixture, "leftovers").await["orders"], Next::Unknown);
-    assert_eq!(fixture.deps.services.clock.now() - T, 45_000);
+    assert_eq!(fixture.deps.services.clock.now() - T, Duration::from_secs(45));
     assert!(fixture.call(json!({"action": "leftovers"}), json!({})).await.contains("raise the parameter FunctionMemory"));
 }

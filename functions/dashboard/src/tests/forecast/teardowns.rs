@@ -1,5 +1,6 @@
 //! The forecast for a scheduled teardown, which can delete what a sweep would leave.
 
+use ebb_model::time::days;
 use ebb_service::schedule::preview;
 
 use super::*;
@@ -14,8 +15,8 @@ async fn add(fixture: &Fixture, input: &Value) -> String {
 /// `Reader` needs `Shop` if `is_needed`.
 fn shop_and_reader(is_needed: bool) -> Fixture {
     let fixture = Fixture::new();
-    deploy(&fixture, "Shop", T - DAY, &json!({}));
-    deploy(&fixture, "Reader", T - DAY, &json!({"QueueUrl": is_needed.then(|| queue_url("Shop"))}));
+    deploy(&fixture, "Shop", T - days(1), &json!({}));
+    deploy(&fixture, "Reader", T - days(1), &json!({"QueueUrl": is_needed.then(|| queue_url("Shop"))}));
     fixture
 }
 
@@ -59,7 +60,7 @@ async fn a_stack_that_waits_for_one_of_unknown_fate_has_none_either() {
     for names in [json!(["Base", "Other"]), json!(["*"])] {
         for has_teardown in [true, false] {
             let fixture = Fixture::new();
-            for (stack, age) in [("Base", 9 * DAY), ("Other", DAY), ("Shop", DAY), ("Reader", DAY)] {
+            for (stack, age) in [("Base", days(9)), ("Other", days(1)), ("Shop", days(1)), ("Reader", days(1))] {
                 deploy(&fixture, stack, T - age, &json!({}));
             }
             for (importer, source) in [("Shop", "Base"), ("Reader", "Shop")] {
@@ -75,7 +76,7 @@ async fn a_stack_that_waits_for_one_of_unknown_fate_has_none_either() {
             let said = forecast(&fixture, "stacks").await;
             assert_eq!(said["Base"] == Next::Unknown, has_teardown, "{said:?}");
             assert_eq!(forecast_of_one(&fixture, "stacks", "Base").await["Base"], said["Base"]);
-            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + 4 * DAY), "{said:?}");
+            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + days(4)), "{said:?}");
         }
     }
 }
@@ -85,9 +86,9 @@ async fn a_stack_that_waits_for_one_of_unknown_fate_has_none_either() {
 async fn neither_a_problem_nor_a_date_stands_if_a_teardown_can_change_it() {
     for has_teardown in [true, false] {
         let fixture = shop_and_reader(true);
-        deploy(&fixture, "Shop", T - DAY, &json!({"QueueUrl": queue_url("Base")}));
-        deploy(&fixture, "Base", T - 9 * DAY, &json!({}));
-        deploy(&fixture, "Other", T - 4 * DAY, &json!({}));
+        deploy(&fixture, "Shop", T - days(1), &json!({"QueueUrl": queue_url("Base")}));
+        deploy(&fixture, "Base", T - days(9), &json!({}));
+        deploy(&fixture, "Other", T - days(4), &json!({}));
         let mut previews = nightly(&sweep(json!({"names": ["Base", "Other"], "olderThan": "5d", "limit": 1})));
         previews.name = "previews".into();
         let teardown = has_teardown.then(|| nightly(&teardown_of_shop()));
@@ -98,7 +99,7 @@ async fn neither_a_problem_nor_a_date_stands_if_a_teardown_can_change_it() {
             assert_eq!((&said["Base"], &said["Other"]), (&Next::Unknown, &Next::Unknown));
         } else {
             assert!(matches!(said["Base"], Next::Stays { is_problem: true, .. }), "{said:?}");
-            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + DAY));
+            assert_eq!(said["Other"].deletes_at(), Some(TONIGHT + days(1)));
         }
     }
 }
@@ -109,12 +110,12 @@ async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
         let mut input = teardown_of_shop();
         input[field] = json!(["Jobs"]);
         let fixture = shop_and_reader(false);
-        keep(&fixture, "Shop", T + DAY);
+        keep(&fixture, "Shop", T + days(1));
         let added = add(&fixture, &input).await;
         assert!(added.contains("no stack") && added.contains(" stays: "), "{added}");
-        assert_eq!(forecast(&fixture, "stacks").await["Shop"].deletes_at(), Some(TONIGHT + DAY));
+        assert_eq!(forecast(&fixture, "stacks").await["Shop"].deletes_at(), Some(TONIGHT + days(1)));
 
-        deploy(&fixture, "Shop", T - DAY, &json!({"Tags": [{"Key": "ebb:protect", "Value": "true"}]}));
+        deploy(&fixture, "Shop", T - days(1), &json!({"Tags": [{"Key": "ebb:protect", "Value": "true"}]}));
         let said = forecast(&fixture, "stacks").await;
         assert!(matches!(said["Shop"], Next::Stays { is_problem: false, .. }), "{said:?}");
     }
@@ -124,12 +125,12 @@ async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
 async fn a_saved_nested_stack_is_not_said_to_stay_if_a_schedule_tears_it_down() {
     for (nested, is_allowed, is_known) in [("Shop~Store", true, false), ("Shop~Store", false, true), ("Shop~Other", true, true)] {
         let fixture = Fixture::new();
-        let mut saved = table("Shop", "store", T - DAY);
+        let mut saved = table("Shop", "store", T - days(1));
         saved["id"] = "Shop/Store".into();
         saved["type"] = "AWS::CloudFormation::Stack".into();
         saved["cause"] = "retainResources".into();
-        leave(&fixture, "Shop", &[saved, table("Shop", "orders", T - DAY)]);
-        deploy(&fixture, "Shop~Store", T - DAY, &json!({}));
+        leave(&fixture, "Shop", &[saved, table("Shop", "orders", T - days(1))]);
+        deploy(&fixture, "Shop~Store", T - days(1), &json!({}));
         let added = add(&fixture, &json!({"stack": nested, "confirm": nested, "allowNestedChild": is_allowed})).await;
         assert_eq!(added.contains("even if someone saves that nested stack"), is_allowed, "{added}");
 

@@ -11,11 +11,12 @@ use ebb_engine::keeps::Kept;
 use ebb_engine::stored::record::{Ended, RECORD_VERSION};
 use ebb_engine::sweep::{Sweep, SweepRequest};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
-use ebb_model::{Bucket, End, Put, RunResult, When};
+use ebb_model::time::days;
+use ebb_model::{Bucket, End, Instant, Put, RunResult, When};
 use ebb_render::list::needs_attention;
 use serde_json::{Value, json};
 
-use super::{DAY, actions};
+use super::actions;
 use crate::query;
 use crate::testing::{Fixture, T, nightly, run};
 
@@ -30,7 +31,7 @@ fn shop() -> Fixture {
 /// Marks the state as a teardown does when it takes resources out.
 async fn trim(fixture: &Fixture) {
     let body = fixture.object(STATE).await.unwrap().to_string();
-    let metadata = BTreeMap::from([("ebb-last-modified".to_owned(), (T - 3 * DAY).to_string())]);
+    let metadata = BTreeMap::from([("ebb-last-modified".to_owned(), (T - days(3)).as_millis().to_string())]);
     fixture.bucket.put(STATE, Put { metadata, ..Put::json(body) }, When::Always).await.unwrap();
 }
 
@@ -89,7 +90,7 @@ async fn a_stack_is_deleted_in_part_until_it_is_deployed_again() {
     assert_eq!((last.output.result, last.output.left[0].id.as_str()), (RunResult::Partial, "Shop/Queue"));
 
     let mut state = fixture.object(STATE).await.unwrap();
-    state["lastModified"] = (T + 120_000).into();
+    state["lastModified"] = (T + Duration::from_mins(2)).as_millis().into();
     fixture.put(STATE, &state);
     let page = tab(&fixture, "all").await;
     assert!(page.contains("Deleted in part 0") && page.contains("Needs attention 0"), "{page}");
@@ -149,7 +150,7 @@ async fn the_command_gets_the_forecast_of_the_place_that_it_names() {
     let fixture = shop();
     fixture.put("team/Shop/us-east-1/state.json", &fixture.object(STATE).await.unwrap());
     sweep_all(&fixture);
-    let tonight = T + 8 * 3_600_000 + 29 * 60_000;
+    let tonight = T + Duration::from_hours(8) + Duration::from_mins(29);
     assert_eq!(
         listed(&fixture).await.next,
         Some(Next::Scheduled { schedule: "nightly".into(), at: tonight, announced_at: None, is_earliest: false })
@@ -161,15 +162,14 @@ async fn the_command_gets_the_forecast_of_the_place_that_it_names() {
 
 #[tokio::test(start_paused = true)]
 async fn an_announced_stack_is_due_now_while_it_waits_for_its_turn_after_the_notice() {
-    const HOUR: u64 = 3_600_000;
-    for (started_at, due) in [(T, T + HOUR), (T - 2 * HOUR, T)] {
+    for (started_at, due) in [(T, T + Duration::from_hours(1)), (T - Duration::from_hours(2), T)] {
         let fixture = shop();
         let input = json!({"noticeHours": 1, "request": {"name": "all", "confirm": "all", "select": {"names": ["*"]}}});
         let arn = fixture.machines.add("sweep", "tonight", &input, None);
         fixture.machines.executions.lock().unwrap().get_mut(&arn).unwrap().started_at = started_at;
         let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, started_at, "cdkd").unwrap();
         let chosen = json!({
-            "stack": "Shop", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {"Shop": T - 3 * DAY},
+            "stack": "Shop", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {"Shop": T - days(3)},
             "forecast": {"resources": 1, "waves": 1, "seconds": 1},
         });
         let selection =
@@ -181,10 +181,12 @@ async fn an_announced_stack_is_due_now_while_it_waits_for_its_turn_after_the_not
 
 #[tokio::test(start_paused = true)]
 async fn an_announced_stack_stays_with_one_that_needs_it_and_is_kept_or_deployed_again() {
-    let deployed = T - 3 * DAY;
-    for (kept_until, web_when_chosen, stays) in
-        [(T + 2 * DAY, deployed, true), (T + DAY / 2, deployed, false), (T - DAY, deployed - 1, true)]
-    {
+    let deployed = T - days(3);
+    for (kept_until, web_when_chosen, stays) in [
+        (T + days(2), deployed, true),
+        (T + days(1) / 2, deployed, false),
+        (T - days(1), deployed - Duration::from_millis(1), true),
+    ] {
         let fixture = shop();
         fixture.stack("Web", &json!([]));
         fixture.put("ebb/kept/cdkd/Web/us-east-1.json", &json!(Kept::new(kept_until, "Ana", "demo", deployed)));
@@ -192,7 +194,7 @@ async fn an_announced_stack_stays_with_one_that_needs_it_and_is_kept_or_deployed
         let arn = fixture.machines.add("sweep", "tonight", &input, None);
         fixture.machines.executions.lock().unwrap().get_mut(&arn).unwrap().started_at = T;
         let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, T, "cdkd").unwrap();
-        let row = |stack: &str, after: &[usize], written: u64| {
+        let row = |stack: &str, after: &[usize], written: Instant| {
             json!({"stack": stack, "region": "us-east-1", "group": 0, "level": after.len(), "after": after,
                 "written": {stack: written}, "forecast": {"resources": 1, "waves": 1, "seconds": 1}})
         };
@@ -209,7 +211,7 @@ async fn an_announced_stack_stays_with_one_that_needs_it_and_is_kept_or_deployed
 #[tokio::test(start_paused = true)]
 async fn a_keep_under_another_name_is_shown_and_its_release_does_not_claim_success() {
     let fixture = shop();
-    fixture.put("ebb/kept/cdkd/shop.json", &json!(Kept::new(T + DAY, "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/shop.json", &json!(Kept::new(T + days(1), "Ana", "demo", T)));
     assert!(tab(&fixture, "kept").await.contains("Is kept until tomorrow"));
     let page = fixture.call(json!({"action": "release", "stack": "Shop", "region": "us-east-1"}), json!({})).await;
     assert!(page.contains("ebb/kept/cdkd/shop.json") && !page.contains("not kept any more"), "{page}");
@@ -253,9 +255,9 @@ async fn a_stack_that_a_sweep_by_hand_has_left_needs_attention_until_someone_act
         });
         fixture.machines.add("sweep", "by-hand", &input, end("FAILED", Some(json!({"result": "Partial", "excluded": [left]}))));
         let mut state = fixture.object(STATE).await.unwrap();
-        state["lastModified"] = (T + 120_000).into();
+        state["lastModified"] = (T + Duration::from_mins(2)).as_millis().into();
         match then {
-            "keep" => fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "demo", T))),
+            "keep" => fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + days(1), "Ana", "demo", T))),
             "deploy" => fixture.put(STATE, &state),
             "schedule" => sweep_all(&fixture),
             _ => assert!(tab(&fixture, "attention").await.contains("The sweep manual has left it: Db has no tag.")),
@@ -286,8 +288,8 @@ async fn the_page_of_a_stack_has_the_table_of_its_journal_and_a_user_without_an_
 #[tokio::test(start_paused = true)]
 async fn the_list_has_the_lock_of_a_first_deployment_that_has_written_nothing_else() {
     let fixture = shop();
-    for (stack, expires_at) in [("Shop", T + DAY), ("New", T + DAY), ("Cancelled", T - DAY)] {
-        let lock = json!({"owner": "runner@ci:1", "timestamp": T - 2 * DAY, "expiresAt": expires_at, "operation": "deploy"});
+    for (stack, expires_at) in [("Shop", T + days(1)), ("New", T + days(1)), ("Cancelled", T - days(1))] {
+        let lock = json!({"owner": "runner@ci:1", "timestamp": T - days(2), "expiresAt": expires_at, "operation": "deploy"});
         fixture.put(&format!("cdkd/{stack}/us-east-1/lock.json"), &lock);
     }
     let reply = query::handle(
@@ -303,10 +305,9 @@ async fn the_list_has_the_lock_of_a_first_deployment_that_has_written_nothing_el
 
 #[tokio::test(start_paused = true)]
 async fn an_expired_lock_counts_while_its_holder_waits_for_a_resource() {
-    const MINUTE: u64 = 60_000;
-    for (started_at, is_locked) in [(T - 35 * MINUTE, true), (T - DAY, false)] {
+    for (started_at, is_locked) in [(T - Duration::from_mins(35), true), (T - days(1), false)] {
         let fixture = Fixture::new();
-        let lock = json!({"owner": "runner@ci:1", "timestamp": started_at, "expiresAt": started_at + 30 * MINUTE, "operation": "deploy"});
+        let lock = json!({"owner": "runner@ci:1", "timestamp": started_at, "expiresAt": started_at + Duration::from_mins(30), "operation": "deploy"});
         fixture.put("cdkd/New/us-east-1/lock.json", &lock);
         let event = json!({"timestamp": ebb_model::text::iso(started_at), "eventType": "RESOURCE_STARTED", "logicalId": "Db"});
         fixture.put("cdkd/New/us-east-1/deployments/20260815T093012123Z-1a2b3c4d.jsonl", &event);
@@ -357,9 +358,9 @@ async fn only_a_refusal_for_other_stacks_lapses() {
     for (result, refusal, lapses) in [("ActiveImports", None, true), ("LockHeld", Some("LockedByOther"), false)] {
         let fixture = shop();
         refused(&fixture, result, refusal, "no");
-        tokio::time::advance(Duration::from_millis(13 * DAY)).await;
+        tokio::time::advance(days(13)).await;
         assert!(needs_attention(&listed(&fixture).await));
-        tokio::time::advance(Duration::from_millis(2 * DAY)).await;
+        tokio::time::advance(days(2)).await;
         assert_eq!(needs_attention(&listed(&fixture).await), !lapses, "{result}");
     }
 }
@@ -368,7 +369,7 @@ async fn only_a_refusal_for_other_stacks_lapses() {
 async fn the_locks_of_a_nested_stack_and_of_a_first_deployment_have_buttons() {
     let fixture = shop();
     for stack in ["Shop~Child", "New"] {
-        let lock = json!({"owner": "runner@ci:1", "timestamp": T, "expiresAt": T + DAY, "operation": "deploy"});
+        let lock = json!({"owner": "runner@ci:1", "timestamp": T, "expiresAt": T + days(1), "operation": "deploy"});
         fixture.put(&format!("cdkd/{stack}/us-east-1/lock.json"), &lock);
     }
     let unlocks = Vec::from_iter(actions(&tab(&fixture, "all").await).into_iter().filter(|one| one["action"] == "askUnlock"));
@@ -381,10 +382,10 @@ async fn the_locks_of_a_nested_stack_and_of_a_first_deployment_have_buttons() {
 #[tokio::test(start_paused = true)]
 async fn a_denied_keep_or_release_first_says_what_has_not_happened() {
     let fixture = shop();
-    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "demo", T)));
+    fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + days(1), "Ana", "demo", T)));
     *fixture.bucket.rules.denied.lock().unwrap() = Some("ebb/kept/cdkd/Shop/us-east-1.json");
     for (action, first) in [("keep", "The keep has failed, so Ebb may still delete"), ("release", "The release has failed, so")] {
-        let action = json!({"action": action, "stack": "Shop", "region": "us-east-1", "until": T + DAY});
+        let action = json!({"action": action, "stack": "Shop", "region": "us-east-1", "until": T + days(1)});
         let page = fixture.call(action, json!({"days": "7", "who": "Bo", "why": "demo"})).await;
         assert!(page.contains(&format!("<p>{first}")) && page.contains("Access Denied"), "{page}");
     }

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::cdkd::state::remnants::{Journal, Proof};
 use ebb_model::cdkd::state::{Row, StateDoc};
-use ebb_model::{Layout, Policy, StackKey};
+use ebb_model::{Instant, Layout, Policy, StackKey};
 use serde_json::{Value, json};
 
 use crate::{Graph, Node};
@@ -45,7 +45,13 @@ fn sorted(state: &StateDoc) -> [Vec<String>; 2] {
 
 fn trimmed(state: &StateDoc, deleted: &[&str]) -> Value {
     let deleted = deleted.iter().copied().collect();
-    serde_json::from_slice(&state.trim(&deleted, &BTreeSet::new(), 9, &StackKey::new("cdkd", "S", "us-east-1"))).unwrap()
+    serde_json::from_slice(&state.trim(
+        &deleted,
+        &BTreeSet::new(),
+        Instant::from_millis(9),
+        &StackKey::new("cdkd", "S", "us-east-1"),
+    ))
+    .unwrap()
 }
 
 #[test]

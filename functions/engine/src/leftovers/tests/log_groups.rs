@@ -1,10 +1,11 @@
 //! Which log groups a run lists, and which option deletes each.
 
-use ebb_model::Run;
 use ebb_model::log_groups::LOG_GROUP;
+use ebb_model::time::days;
+use ebb_model::{Instant, Run};
 use serde_json::{Value, json};
 
-use super::{DAY, ended, row, run};
+use super::{ended, row, run};
 use crate::leftovers::Update;
 use crate::log_groups::made_by_aws::LogFate;
 use crate::stored::list::{Entry, Kind, LeftBy, List};
@@ -89,7 +90,7 @@ fn a_recorded_group_that_stays_or_has_no_writer_is_not_listed_as_made_by_aws() {
 fn a_retained_group_needs_delete_retained_until_a_teardown_has_deleted_it() {
     let mut list = List::default();
     let mut live = |run_id: &str, state: Value| {
-        list.apply(&Update::from_record(&ended(run(run_id), &state)), DAY);
+        list.apply(&Update::from_record(&ended(run(run_id), &state)), Instant::EPOCH + days(1));
         [INSIGHTS, SHARED].map(|name| list.entries.iter().find(|entry| entry.physical_id == name).unwrap().cause.unwrap())
     };
     assert_eq!(live("1", with_groups("Retain")), [LeftBy::DeletionPolicy; 2]);

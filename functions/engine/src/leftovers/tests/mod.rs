@@ -1,9 +1,11 @@
 //! Tests the rules of the list, the names of log groups, the links and the warning about names.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{FinalSnapshot, Layout, Run, StateDoc};
+use ebb_model::time::days;
+use ebb_model::{FinalSnapshot, Instant, Layout, Run, StateDoc};
 use serde_json::{Value, json};
 
 use super::link::{resource_link, snapshot_link};
@@ -16,8 +18,6 @@ use crate::{Graph, Node, RunRecord, Status, migrate, waves};
 
 mod later_lives;
 mod log_groups;
-
-const DAY: u64 = 86_400_000;
 
 fn run(run_id: &str) -> Run {
     let execution = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:x".into();
@@ -33,7 +33,8 @@ fn row(resource_type: &str, physical_id: &str, policy: &str, properties: Value) 
 fn ended(run: Run, state: &Value) -> RunRecord {
     let state = StateDoc::parse(state.to_string().as_bytes(), Layout::Regional).unwrap();
     let graph = Graph::build(Node::all([("Shop", &state)])).unwrap();
-    let mut record = waves::begin(run, &graph, BTreeMap::from([("Shop".into(), String::new())]), Vec::new(), DAY);
+    let mut record =
+        waves::begin(run, &graph, BTreeMap::from([("Shop".into(), String::new())]), Vec::new(), Instant::EPOCH + days(1));
     record.traces = Traces::from_first_record(&record, graph.nodes(), &BTreeMap::from([("Shop", &state)]));
     record.resources.values_mut().filter(|row| row.status == Status::Waiting).for_each(|row| row.status = Status::Deleted);
     record.stacks.values_mut().for_each(|state| state.removed = true);
@@ -45,8 +46,8 @@ fn table(run_id: &str, policy: &str, tags: Value) -> Update {
     Update::from_record(&ended(run(run_id), &state))
 }
 
-fn open(list: &List, now: u64) -> Vec<(&str, &str)> {
-    list.open(now).map(|entry| (entry.physical_id.as_str(), entry.run_id.as_str())).collect()
+fn open(list: &List, after: Duration) -> Vec<(&str, &str)> {
+    list.open(Instant::EPOCH + after).map(|entry| (entry.physical_id.as_str(), entry.run_id.as_str())).collect()
 }
 
 #[test]
@@ -82,7 +83,7 @@ fn a_run_lists_each_kind_of_leftover_and_no_property() {
             (Kind::LogGroup, "Shop/Fn", "/aws/lambda/api", true),
         ]
     );
-    assert!(left.iter().all(|entry| entry.owner.as_deref() == Some("ana") && entry.left_at == DAY));
+    assert!(left.iter().all(|entry| entry.owner.as_deref() == Some("ana") && entry.left_at == Instant::EPOCH + days(1)));
     assert!(!format!("{} {}", json!(left), json!(record)).contains("hunter2"));
 
     // A state that stays is the trace of its retained resources and orphans.
@@ -105,7 +106,7 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
     };
     let unverified = [("db-final".to_owned(), true)];
     assert_eq!(left(Status::InFlight, None, None), unverified);
-    assert_eq!(left(Status::Failed, Some(1), None), unverified);
+    assert_eq!(left(Status::Failed, Some(Instant::from_millis(1)), None), unverified);
     assert_eq!(left(Status::Deleted, None, Some(FinalSnapshot::unsure("db-final"))), unverified);
     assert_eq!(left(Status::Failed, None, None), [], "AWS has refused the delete");
 }
@@ -122,31 +123,31 @@ fn a_snapshot_that_is_taken_before_the_delete_is_listed_although_aws_refuses_the
 #[test]
 fn a_dismissed_entry_stays_hidden_in_every_life_until_its_resource_is_gone() {
     let (mut list, first) = (List::default(), table("1", "Retain", json!({"owner": "ana"})));
-    list.apply(&first, DAY);
-    list.apply(&first, DAY);
-    assert_eq!(open(&list, DAY), [("orders", "1")]);
-    list.dismiss(|_| true, DAY);
-    list.apply(&first, 2 * DAY);
-    assert_eq!(open(&list, DAY), []);
+    list.apply(&first, Instant::EPOCH + days(1));
+    list.apply(&first, Instant::EPOCH + days(1));
+    assert_eq!(open(&list, days(1)), [("orders", "1")]);
+    list.dismiss(|_| true, Instant::EPOCH + days(1));
+    list.apply(&first, Instant::EPOCH + days(2));
+    assert_eq!(open(&list, days(1)), []);
 
-    list.apply(&table("2", "Retain", json!({})), DAY);
-    list.apply(&first, DAY);
-    assert_eq!(open(&list, 9_999 * DAY), []);
-    list.dismiss(|_| true, 99 * DAY);
+    list.apply(&table("2", "Retain", json!({})), Instant::EPOCH + days(1));
+    list.apply(&first, Instant::EPOCH + days(1));
+    assert_eq!(open(&list, days(9_999)), []);
+    list.dismiss(|_| true, Instant::EPOCH + days(99));
     assert_eq!((list.entries.len(), &*list.entries[0].run_id, list.entries[0].owner.as_deref()), (1, "2", Some("ana")));
-    list.apply(&table("3", "Delete", json!({})), 99 * DAY);
+    list.apply(&table("3", "Delete", json!({})), Instant::EPOCH + days(99));
     assert!(list.is_empty());
 }
 
 #[test]
 fn an_entry_goes_when_a_later_run_deletes_the_resource() {
     let mut list = List::default();
-    list.apply(&table("2", "Retain", json!({})), DAY);
-    list.apply(&table("1", "Delete", json!({})), DAY);
-    assert_eq!(open(&list, DAY), [("orders", "2")]);
+    list.apply(&table("2", "Retain", json!({})), Instant::EPOCH + days(1));
+    list.apply(&table("1", "Delete", json!({})), Instant::EPOCH + days(1));
+    assert_eq!(open(&list, days(1)), [("orders", "2")]);
     let later = table("3", "Delete", json!({}));
     assert!(!later.is_needed(), "a run that leaves nothing reads no list");
-    list.apply(&later, DAY);
+    list.apply(&later, Instant::EPOCH + days(1));
     assert!(list.is_empty());
 }
 
@@ -156,10 +157,10 @@ fn stages_of_two_apis_are_two_entries_and_a_deleted_key_is_listed_for_its_waitin
     let state =
         |key: &str| json!({"resources": {"A": stage("a"), "B": stage("b"), "Key": row("AWS::KMS::Key", "k", key, json!({}))}});
     let mut list = List::default();
-    list.apply(&Update::from_record(&ended(run("1"), &state("Retain"))), DAY);
-    list.apply(&Update::from_record(&ended(run("2"), &state("Delete"))), DAY);
-    assert_eq!(open(&list, 31 * DAY), [("prod", "2"), ("prod", "2"), ("k", "2")]);
-    assert_eq!(open(&list, 31 * DAY + 1).len(), 2);
+    list.apply(&Update::from_record(&ended(run("1"), &state("Retain"))), Instant::EPOCH + days(1));
+    list.apply(&Update::from_record(&ended(run("2"), &state("Delete"))), Instant::EPOCH + days(1));
+    assert_eq!(open(&list, days(31)), [("prod", "2"), ("prod", "2"), ("k", "2")]);
+    assert_eq!(open(&list, days(31) + Duration::from_millis(1)).len(), 2);
 }
 
 #[test]
@@ -317,7 +318,7 @@ fn the_log_group_of_a_function_blocks_todays_cdkd_only_if_the_function_has_a_fix
 #[test]
 fn each_save_of_a_leftover_is_a_new_choice() {
     let mut list = List::default();
-    list.apply(&table("1", "Retain", json!([])), DAY);
+    list.apply(&table("1", "Retain", json!([])), Instant::EPOCH + days(1));
     let digest = |run_id| Holder::digest_of_choices(&[Holder::saved_leftover(&run(run_id), &list.entries[0])]).unwrap();
     assert_eq!(digest("2"), digest("2"));
     assert_ne!(digest("2"), digest("3"));

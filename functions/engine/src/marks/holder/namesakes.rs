@@ -3,15 +3,17 @@
 //! For example, someone deletes a table by hand, dismisses its entry, and deploys again. AWS dates the new table after the last
 //! write of the mark, so the dismissal was not about this table.
 
+use std::time::Duration;
+
 use ebb_model::cdkd::unique_id::agree;
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Current, Millis, Row};
+use ebb_model::{Current, Instant, Row};
 
 use crate::Node;
 use crate::stored::mark::{Holder, HolderKind};
 
 /// S3 dates an object in whole seconds.
-const S3_ROUNDING: Millis = 1_000;
+const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 impl Node {
     /// Says whether an earlier choice retains this resource, and AWS can date the resource. If it turns out to be newer than the
@@ -36,9 +38,9 @@ impl Holder {
 
     /// Says whether this entry is a dismissal that was made before AWS created the `current` resource of `row`. `marked_at` is
     /// the last write of its mark, which no choice in it can be later than.
-    pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Millis) -> bool {
+    pub fn is_choice_before(&self, row: &Row, region: &str, current: &Current, marked_at: Instant) -> bool {
         let has_its_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| agree(now, own));
-        let margin = S3_ROUNDING + 1000 * Millis::from(ebb_catalog::find(&row.resource_type).dated_late);
+        let margin = S3_ROUNDING + Duration::from_secs(u64::from(ebb_catalog::find(&row.resource_type).dated_late));
         let is_newer = current.created_at.is_some_and(|at| at > marked_at + margin);
         self.kind == HolderKind::Dismissal && self.may_be(row, region) && !has_its_id && is_newer
     }

@@ -1,6 +1,8 @@
 //! Makes and reads the entries of marks for data that someone has saved without a teardown. They count like those of
 //! `retainResources`.
 
+use std::time::Duration;
+
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::id::execution::run_id;
@@ -82,6 +84,6 @@ impl Holder {
     /// `orders` and saves it, while the list still has the old one. The choice must then outlast that leftover.
     pub(crate) fn may_be_for_successor(&self, entry: &Entry) -> bool {
         let have_unique_ids = self.unique_id.is_some() && entry.facts.unique_id().is_some() && !self.may_be_for_restored();
-        self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + 1)
+        self.is_saved_while_deployed() && !have_unique_ids && self.run_id > run_id("", entry.left_at + Duration::from_millis(1))
     }
 }

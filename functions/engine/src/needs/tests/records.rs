@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_model::Run;
+use ebb_model::{Instant, Run};
 use serde_json::json;
 
 use crate::Status;
@@ -28,7 +28,7 @@ fn a_table_that_another_stack_takes_over_needs_its_key_unless_this_run_deletes_i
         (None, Status::Waiting, &[]),
     ] {
         let run = Run { stack: "S".into(), region: "us-east-1".into(), ..Run::default() };
-        let mut record = begin(run, &graph, BTreeMap::new(), Vec::new(), 1);
+        let mut record = begin(run, &graph, BTreeMap::new(), Vec::new(), Instant::from_millis(1));
         let table = record.resources.get_mut("S/Orders").unwrap();
         table.stay.shared = shared;
         table.status = status;

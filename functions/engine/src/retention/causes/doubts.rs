@@ -7,7 +7,7 @@
 use ebb_catalog::parts::is_store;
 use ebb_model::cdkd::history::{History, PastRun};
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Code, Millis, RequestOption, Row, Run, StateDoc, text};
+use ebb_model::{Code, Instant, RequestOption, Row, Run, StateDoc, text};
 
 use super::Evidence;
 use crate::graph::Reasons;
@@ -82,7 +82,7 @@ fn is_asked_for_shares(resource_type: &str) -> bool {
 
 /// Returns the data of one stack whose template may say `Retain`, although its record has no policy. S3 got the `state` at
 /// `written_at`, and `runs` are those of the stack's present life.
-pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at: Millis, runs: &[PastRun]) -> Reasons {
+pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at: Instant, runs: &[PastRun]) -> Reasons {
     let own = Vec::from_iter(nodes.iter().filter(|node| node.stack == stack && node.row.remnant.is_none()));
     let is_old = state.version.is_none_or(|version| version < WITH_POLICIES);
     // A deployment records every policy. Without its events, only a recorded policy shows that there was one.

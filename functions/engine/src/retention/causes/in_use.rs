@@ -1,6 +1,8 @@
 //! Finds the leftovers that a stack uses, or has adopted. One that is adopted stays in AWS, and leaves the list with its parts.
 
-use ebb_model::{Code, Millis};
+use std::time::Duration;
+
+use ebb_model::Code;
 
 use super::Answers;
 use crate::RunRecord;
@@ -9,7 +11,7 @@ use crate::retention::finding::{Finding, Note, Rank};
 use crate::retention::indexed_run::IndexedRun;
 
 /// The time of a state can be this much too early, because S3 dates an object in whole seconds.
-const S3_ROUNDING: Millis = 1_000;
+const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 /// Returns the leftovers that the states of the bucket record or need.
 pub(super) fn by_states(state: &IndexedRun<'_>, verdict: &NeighbourVerdict) -> Vec<Finding> {
@@ -20,7 +22,7 @@ pub(super) fn by_states(state: &IndexedRun<'_>, verdict: &NeighbourVerdict) -> V
             continue;
         };
         let recorded_at = verdict.recorded_at.get(id).copied().unwrap_or_default();
-        let is_adopted = recorded_at > 0 && recorded_at + S3_ROUNDING > entry.left_at;
+        let is_adopted = recorded_at.is_set() && recorded_at + S3_ROUNDING > entry.left_at;
         let mut adopted = Vec::new();
         for part in if is_adopted { listed.with_parts(id) } else { Default::default() } {
             if !verdict.needed.contains_key(part) {

@@ -3,9 +3,11 @@
 //! For example, a preview left a table in January. `Staging` imported it, and retained it yesterday. The preview's entry is old enough
 //! for a sweep, but the table stays until that of `Staging` is.
 
+use std::time::Duration;
+
 use ebb_model::cdkd::state::RetainedFile;
 use ebb_model::time::words;
-use ebb_model::{Code, Run, StackRef};
+use ebb_model::{Code, Instant, Run, StackRef};
 
 use crate::leftovers::ONLY_IF_CONFIRMED;
 use crate::retention::chosen::ChosenLeftovers;
@@ -14,7 +16,7 @@ use crate::same::{Known, Sameness};
 use crate::stored::list::{Entry, Kind, LeftBy, List};
 
 /// cdkd notes `keptAt` a moment after Ebb has noted the time of an entry.
-const SAME_TEARDOWN: ebb_model::Millis = 10 * 60_000;
+const SAME_TEARDOWN: Duration = Duration::from_mins(10);
 
 impl ChosenLeftovers {
     /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides. But about
@@ -85,8 +87,9 @@ impl ChosenLeftovers {
             let found = file.entries_of(&entry.resource_type, &entry.physical_id);
             // A later deployment has adopted it, and `cdkd destroy` has retained it again.
             let retained_at = file.retained_at(&entry.resource_type, &entry.physical_id);
-            let is_young =
-                |at: &u64| *at > entry.left_at + SAME_TEARDOWN && run.options.only_leftovers.is_none_or(|only| !only.takes(*at));
+            let is_young = |at: &Instant| {
+                *at > entry.left_at + SAME_TEARDOWN && run.options.only_leftovers.is_none_or(|only| !only.takes(*at))
+            };
             if let Some(at) = retained_at.filter(is_young) {
                 self.retained_again.push(Finding::new(
                     &id,

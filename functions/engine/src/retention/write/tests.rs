@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use ebb_model::Run;
+use ebb_model::{Instant, Run};
 use serde_json::json;
 
 use super::along::Ending;
@@ -13,7 +13,8 @@ use crate::waves::begin;
 /// Returns the record of a key, as it is after `prepare` and `work`.
 fn key_after(prepare: impl FnOnce(&mut ResourceRecord), work: impl FnOnce(&mut IndexedRun<'_>)) -> ResourceRecord {
     let graph = graph(json!([["Key", "AWS::KMS::Key"]]));
-    let mut record: RunRecord = begin(Run { stack: "S".into(), ..Run::default() }, &graph, BTreeMap::new(), Vec::new(), 1);
+    let mut record: RunRecord =
+        begin(Run { stack: "S".into(), ..Run::default() }, &graph, BTreeMap::new(), Vec::new(), Instant::from_millis(1));
     prepare(record.resources.get_mut("S/Key").unwrap());
     IndexedRun::with(&mut record, &graph, work);
     record.resources.remove("S/Key").unwrap()

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use ebb_model::request::input::STARTED_BY;
 use ebb_model::request::run::deployed_again;
 use ebb_model::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
-use ebb_model::{Millis, Refusal, Request, Result, RunResult, text};
+use ebb_model::{Instant, Refusal, Request, Result, RunResult, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -79,7 +79,7 @@ pub struct GroupRow {
     /// Set if it has entered a wave behind the stacks that start at once.
     pub turn: Option<Turn>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
-    pub written: BTreeMap<String, Option<Millis>>,
+    pub written: BTreeMap<String, Option<Instant>>,
     pub status: Status,
     /// The consumer that stays, so that this stack has to stay, too.
     pub blocked_by: Option<String>,
@@ -275,7 +275,7 @@ impl Group {
 impl GroupRow {
     /// Refuses a stack if `state`, its own or a nested stack's, has changed since the stack was chosen. No other teardown of
     /// the sweep writes these states.
-    pub fn unchanged(&self, state: &str, last_modified: Option<Millis>) -> Result<()> {
+    pub fn unchanged(&self, state: &str, last_modified: Option<Instant>) -> Result<()> {
         if self.written.get(state).is_some_and(|then| *then == last_modified) {
             return Ok(());
         }
@@ -284,7 +284,7 @@ impl GroupRow {
 
     /// Whether the sweep's own first teardown explains a change of a state. `deployed_at` is the deployment that a trimmed state
     /// remembers: every write of cdkd removes it.
-    pub fn is_trimmed_by(&self, sweep: &Sweep, deployed_at: Option<Millis>) -> bool {
+    pub fn is_trimmed_by(&self, sweep: &Sweep, deployed_at: Option<Instant>) -> bool {
         let chosen = self.written.values().flatten().max().unwrap_or(&sweep.timestamp);
         self.is_repeated && deployed_at.is_some_and(|at| at <= *chosen)
     }
@@ -304,7 +304,7 @@ impl GroupRow {
             confirm: (!is_dry_run).then(|| self.stack.clone()),
             options: sweep.options_for(location, &self.stack, &self.region),
             goes_with: together::goes_with(self, group, sweep.dry_run),
-            expected_last_modified: self.written.get(&self.stack).map(|written| written.unwrap_or(0)),
+            expected_last_modified: self.written.get(&self.stack).map(|written| written.unwrap_or(Instant::EPOCH)),
             ..Request::new(&self.stack)
         };
         request.context.is_chosen_for_age = sweep.chooses_by_age_in(location);

@@ -232,10 +232,20 @@ fn a_stack_is_refused_if_its_state_or_a_nested_state_has_changed() {
     let selection = selection(&[stack("Web").with("lastModified", 5.into()), child], &everything());
     let group = Group::begin(&selection, 0);
     let row = &group.stacks[0];
-    assert_eq!(row.written, BTreeMap::from([("Web".into(), Some(5)), ("Web~Nested".into(), Some(7))]));
-    assert_eq!((row.unchanged("Web", Some(5)), row.unchanged("Web~Nested", Some(7))), (Ok(()), Ok(())));
+    assert_eq!(
+        row.written,
+        BTreeMap::from([("Web".into(), Some(Instant::from_millis(5))), ("Web~Nested".into(), Some(Instant::from_millis(7)))])
+    );
+    assert_eq!(
+        (row.unchanged("Web", Some(Instant::from_millis(5))), row.unchanged("Web~Nested", Some(Instant::from_millis(7)))),
+        (Ok(()), Ok(()))
+    );
     for (state, now) in [("Web", Some(7)), ("Web", Some(4)), ("Web", None), ("Web~Nested", Some(8)), ("Web~Other", None)] {
-        assert_eq!(row.unchanged(state, now).unwrap_err().run_result, RunResult::Refused, "{state} {now:?}");
+        assert_eq!(
+            row.unchanged(state, now.map(Instant::from_millis)).unwrap_err().run_result,
+            RunResult::Refused,
+            "{state} {now:?}"
+        );
     }
     assert_eq!(row.unchanged("Web", Some(NOW)), Err(ebb_model::request::run::deployed_again(Some(NOW))));
 }
@@ -328,7 +338,11 @@ fn a_stack_is_torn_down_by_a_plain_request() {
     sweep.options.lock_wait = 30;
     sweep.options.delete_data = true;
     let mut row = Group::begin(&selection(&[stack("Orders").in_region("us-west-2")], &everything()), 0).stacks.remove(0);
-    row.written = [("Orders".to_owned(), Some(1_786_786_212_123)), ("Orders~Nested".to_owned(), Some(7))].into();
+    row.written = [
+        ("Orders".to_owned(), Some(Instant::from_millis(1_786_786_212_123))),
+        ("Orders~Nested".to_owned(), Some(Instant::from_millis(7))),
+    ]
+    .into();
     let request = row.request(&sweep, 0, &[]);
     assert_eq!(
         request,
@@ -338,13 +352,17 @@ fn a_stack_is_torn_down_by_a_plain_request() {
         })
     );
     let read = ebb_model::Request::parse(&request.to_string()).unwrap();
-    assert_eq!((&read.options, read.expected_last_modified), (&sweep.options, Some(1_786_786_212_123)));
+    assert_eq!((&read.options, read.expected_last_modified), (&sweep.options, Some(Instant::from_millis(1_786_786_212_123))));
 
     sweep.dry_run = true;
     sweep.locations[0].target =
         Some(ebb_model::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("ab".into()) });
     row.written = [("Orders".to_owned(), None)].into();
     let read = ebb_model::Request::parse(&row.request(&sweep, 0, &[]).to_string()).unwrap();
-    assert_eq!((read.dry_run, read.expected_last_modified), (true, Some(0)), "a state without a time must still have none");
+    assert_eq!(
+        (read.dry_run, read.expected_last_modified),
+        (true, Some(Instant::EPOCH)),
+        "a state without a time must still have none"
+    );
     assert_eq!(read.target, sweep.locations[0].target);
 }

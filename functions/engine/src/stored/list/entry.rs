@@ -1,7 +1,7 @@
 //! Defines the entry for one thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
 
 use ebb_model::request::label::Named;
-use ebb_model::{Millis, text};
+use ebb_model::{Instant, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Facts, LeftBy, Notes};
@@ -49,7 +49,7 @@ pub struct Entry {
     pub link: Option<String>,
     /// The value of the stack's tag `owner`.
     pub owner: Option<String>,
-    pub left_at: Millis,
+    pub left_at: Instant,
     /// Names the run that left the resource.
     pub run_id: String,
     /// A dismissed entry is hidden. It stays in the list until its resource is gone, because what it needs must still stay.

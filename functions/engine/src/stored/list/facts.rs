@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::cdkd::history::{LastSeen, Made};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
@@ -83,7 +83,7 @@ pub struct Facts {
     /// Says where the resource comes from, unless cdkd's events show a successful deployment of the life that has left it.
     pub undeployed: Option<Undeployed>,
     /// Has the earliest time at which AWS deletes a key in its waiting period.
-    pub aws_deletes_at: Option<Millis>,
+    pub aws_deletes_at: Option<Instant>,
     /// Says when a deployment of the stack has made the resource, or the one that the leftover belongs to. `None` if nothing shows
     /// that, or if a person may have taken the resource out of its state. Lists before version 8 do not have this.
     pub made: Option<Made>,
@@ -111,7 +111,7 @@ pub enum Undeployed {
 pub struct Identifier {
     pub by_cloud_control: bool,
     /// AWS created the resource before this time. It is 0 if only the time of the entry is known.
-    pub created_before: Millis,
+    pub created_before: Instant,
     pub unique_id: Option<UniqueId>,
     /// Has the attributes by which others can name the resource, such as its ARN and its host name.
     pub addresses: BTreeMap<String, String>,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_model::json::is_default;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Millis, Reason};
+use ebb_model::{Instant, Reason};
 use serde::{Deserialize, Serialize};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -15,9 +15,9 @@ pub struct Notes {
     /// These states (`prefix/stack/region`) needed the leftover when a run or a sweep last looked.
     pub used_by: BTreeSet<String>,
     /// Says when a run or a sweep first found that the last of those states does not need the leftover any more.
-    pub unused_since: Option<Millis>,
+    pub unused_since: Option<Instant>,
     /// Says when a deployment of the stack last asked for the leftover's name, and failed.
-    pub wanted_at: Option<Millis>,
+    pub wanted_at: Option<Instant>,
     /// Has the answer of AWS for which the leftover stayed when a run last checked it.
     #[serde(rename = "keptByAws")]
     pub refused_by_aws: Option<RefusedByAws>,
@@ -41,7 +41,7 @@ pub struct RefusedByAws {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub made_within: Option<MadeWithin>,
     /// Says when a run first got this answer.
-    pub since: Millis,
+    pub since: Instant,
 }
 
 #[serde_with::skip_serializing_none]

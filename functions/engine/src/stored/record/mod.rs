@@ -20,7 +20,7 @@ pub use candidate::Candidate;
 use ebb_model::cause::warning::{Warning, WarningKind, WarningKinds, Warnings};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
-use ebb_model::{Caution, Code, Millis, Run, RunError, RunResult, Scope, text};
+use ebb_model::{Caution, Code, Instant, Run, RunError, RunResult, Scope, text};
 pub use key_use::KeyUse;
 pub use listed::{LeftoversOfRun, Whole};
 pub use log_group::{LogGroup, WhyLogsStay};
@@ -46,9 +46,9 @@ pub struct RunRecord {
     /// The number of the last plan; the finish counts, too. It shows whether a request comes a second time.
     pub step: u64,
     /// When this plan was made. The state has the same time as `lastModified`.
-    pub at: Millis,
+    pub at: Instant,
     /// When the first plan was made.
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// The current segment, from 1.
     pub segment: u32,
     /// Estimated events in that segment's history.
@@ -58,15 +58,15 @@ pub struct RunRecord {
     pub answer: Answer,
     /// The run does not end before this time, because a call that crashed or was retried may still be running.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub drain_until: Millis,
+    pub drain_until: Instant,
     /// Preflight checks before this time do not count, because the run was paused or interrupted after them.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub checks_from: Millis,
+    pub checks_from: Instant,
     /// When the state was written that the run found: nothing in it was created later. 0 if unknown.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub deployed_at: Millis,
+    pub deployed_at: Instant,
     /// In a dry run: the `lastModified` of the state that it read, or 0 if the state has none.
-    pub planned_state: Option<Millis>,
+    pub planned_state: Option<Instant>,
     /// Only in a dry run, and in a run that is bound to one.
     pub foresight: Option<Foresight>,
     /// The age and the due dates that the stack still has if a part of it stays.
@@ -88,7 +88,7 @@ pub struct RunRecord {
     pub exports: Exports,
     /// When the neighbours were last read; see [`crate::neighbours`].
     #[serde(default, skip_serializing_if = "is_default")]
-    pub neighbours_at: Millis,
+    pub neighbours_at: Instant,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// Those of the warnings by which a program decides something.
@@ -154,7 +154,7 @@ pub enum PlanNext {
 #[serde(rename_all = "camelCase")]
 pub struct Ended {
     pub result: RunResult,
-    pub at: Millis,
+    pub at: Instant,
     /// For people; display-safe.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,

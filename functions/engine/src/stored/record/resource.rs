@@ -1,8 +1,10 @@
 //! Defines what the run record has about one resource.
 
+use std::time::Duration;
+
 use ebb_model::json::is_default;
 use ebb_model::provider::blockers::Findings;
-use ebb_model::{CallbackContext, Code, FinalSnapshot, Millis, Preflight, Reason, Remedy};
+use ebb_model::{CallbackContext, Code, FinalSnapshot, Instant, Preflight, Reason, Remedy};
 use serde::{Deserialize, Serialize};
 
 use super::foreseen::Foreseen;
@@ -57,14 +59,14 @@ pub struct CheckRecord {
     /// CloudFormation has not answered the last question whether it owns the data.
     pub is_owner_unknown: bool,
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
-    pub own_since: Millis,
+    pub own_since: Instant,
     /// cdkd's events show that it has created this resource, and not all others. Those may come from an import.
     pub is_added_later: bool,
     /// What blocked it when a worker last asked.
     pub blockers: Findings,
-    pub checked_at: Millis,
+    pub checked_at: Instant,
     /// Since when the check has had no result, or the worker could not read the state or use its role.
-    pub unknown_since: Millis,
+    pub unknown_since: Instant,
 }
 
 /// Holds how far the delete of a resource is, and how it has ended.
@@ -77,16 +79,18 @@ pub struct DeleteRecord {
     /// The wave of its first call.
     pub wave: u64,
     /// When its first call was planned.
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// When AWS accepted the first call and did not throttle it. The timeout counts from this time.
-    pub accepted_at: Millis,
+    pub accepted_at: Instant,
     /// When its worker saw the end. Without a worker: when the planner settled it.
-    pub ended_at: Millis,
+    pub ended_at: Instant,
     /// How long its worker in the current wave may wait for the delete.
-    pub max_wait_ms: Millis,
-    pub next_poll_at: Millis,
+    #[serde(rename = "maxWaitMs", with = "ebb_model::time::in_millis")]
+    #[cfg_attr(feature = "testing", schemars(with = "u64"))]
+    pub max_wait: Duration,
+    pub next_poll_at: Instant,
     /// For a delete in progress, or a check that is repeated: when Ebb stops waiting, as of its last answer. It only tells people.
-    pub waits_until: Millis,
+    pub waits_until: Instant,
     pub callback_context: CallbackContext,
     /// What helps after its last error of AWS; see [`ResourceRecord::remedy`].
     pub remedy: Option<Remedy>,
@@ -98,8 +102,10 @@ pub struct DeleteRecord {
     pub final_snapshot: Option<FinalSnapshot>,
     /// Whether it did not exist any more.
     pub already: bool,
-    /// How long all its calls took, in milliseconds.
-    pub ms: u64,
+    /// How long all its calls took.
+    #[serde(rename = "ms", with = "ebb_model::time::in_millis")]
+    #[cfg_attr(feature = "testing", schemars(with = "u64"))]
+    pub took: Duration,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
     /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
@@ -138,10 +144,10 @@ pub struct StayRecord {
 pub enum LastCall {
     /// It waits until the run has nothing else to do.
     Waits {
-        since: Millis,
+        since: Instant,
     },
     Made {
-        at: Millis,
+        at: Instant,
     },
 }
 
@@ -201,10 +207,10 @@ impl ResourceRecord {
 
     /// Sets the status, or fails if that change is illegal, and notes when the resource was settled.
     /// Every change of a status but a reopening goes through here. `status.rs` has the legal changes of both.
-    pub(crate) fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
+    pub(crate) fn change(&mut self, to: Status, now: Instant) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
         if to.is_settled() {
-            (self.delete.ended_at, self.delete.waits_until) = (now, 0);
+            (self.delete.ended_at, self.delete.waits_until) = (now, Instant::EPOCH);
         }
         if to == Status::Deleted {
             // The cluster that the delete of an instance has started runs on.

@@ -1,13 +1,13 @@
 //! The one way in which a resource comes to stay: it gets its status and its reason together.
 
-use ebb_model::{Code, Millis, Reason, RunResult, text};
+use ebb_model::{Code, Instant, Reason, RunResult, text};
 
 use super::status::{IllegalTransition, reopening};
 use crate::{ResourceRecord, RunRecord, Status};
 
 impl ResourceRecord {
     /// Retains, blocks, skips or fails the resource. Nothing else retains one.
-    pub(crate) fn settle(&mut self, to: Status, reason: Reason, why: &str, now: Millis) -> Result<(), IllegalTransition> {
+    pub(crate) fn settle(&mut self, to: Status, reason: Reason, why: &str, now: Instant) -> Result<(), IllegalTransition> {
         self.change(to, now)?;
         self.reason = Some(reason);
         self.message = Some(text::display(why)).filter(|message| !message.is_empty());
@@ -15,21 +15,21 @@ impl ResourceRecord {
     }
 
     /// Settles a resource whose delete has not begun. The result of a preflight check that is in flight does not count any more.
-    pub(crate) fn settle_open(&mut self, to: Status, code: Code, why: &str, now: Millis) -> Result<(), IllegalTransition> {
+    pub(crate) fn settle_open(&mut self, to: Status, code: Code, why: &str, now: Instant) -> Result<(), IllegalTransition> {
         if self.is_open() {
             self.delete.goes_with_target = false;
-            self.delete.started_at = 0;
+            self.delete.started_at = Instant::EPOCH;
             self.delete.wave = 0;
         }
         if std::mem::take(&mut self.check.is_in_flight) {
-            self.change(Status::Waiting, 0)?;
+            self.change(Status::Waiting, Instant::EPOCH)?;
         }
         self.settle(to, code.into(), why, now)
     }
 
     /// Forgets all that the run has decided about the resource. Fails if its delete is running, has succeeded or has failed.
     pub(crate) fn reopen(&mut self) -> Result<(), IllegalTransition> {
-        reopening(self.status, self.delete.started_at > 0)?;
+        reopening(self.status, self.delete.started_at.is_set())?;
         let ResourceRecord { resource_type, physical_id, construct_path, is_remnant, .. } = std::mem::take(self);
         *self = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
         Ok(())
@@ -81,7 +81,7 @@ mod tests {
                 "Shop/Key".into(),
                 ResourceRecord {
                     status,
-                    delete: DeleteRecord { started_at, ..DeleteRecord::default() },
+                    delete: DeleteRecord { started_at: Instant::from_millis(started_at), ..DeleteRecord::default() },
                     ..ResourceRecord::default()
                 },
             );

@@ -1,4 +1,5 @@
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_model::{Preflight, Reason};
 use proptest::prelude::*;
@@ -18,7 +19,13 @@ fn full() -> RunRecord {
         "target": {"roleArn": "arn:aws:iam::210987654321:role/t", "externalId": "x"}, "options": {"lockWait": 7},
     }));
     let graph = testing::graph(json!([["Queue|a/b \"%2F\"", "AWS::SQS::Queue"], ["Ünïcode", "Custom::Thing"]]));
-    let mut record = waves::begin(run.unwrap(), &graph, BTreeMap::from([("S".into(), "d".into())]), vec!["S/Old".into()], 5);
+    let mut record = waves::begin(
+        run.unwrap(),
+        &graph,
+        BTreeMap::from([("S".into(), "d".into())]),
+        vec!["S/Old".into()],
+        Instant::from_millis(5),
+    );
     for (n, resource) in record.resources.values_mut().enumerate() {
         let n = n as u64 + 1;
         *resource = ResourceRecord {
@@ -28,14 +35,14 @@ fn full() -> RunRecord {
             message: Some("because".into()),
             delete: DeleteRecord {
                 crashes: 1,
-                started_at: n,
-                accepted_at: n,
-                ended_at: n,
-                next_poll_at: n,
+                started_at: Instant::from_millis(n),
+                accepted_at: Instant::from_millis(n),
+                ended_at: Instant::from_millis(n),
+                next_poll_at: Instant::from_millis(n),
                 callback_context: json!({"token": ["t", 1.5]}).into(),
                 already: true,
                 wave: n,
-                ms: n,
+                took: Duration::from_millis(n),
                 ..DeleteRecord::default()
             },
             check: CheckRecord {
@@ -46,11 +53,11 @@ fn full() -> RunRecord {
             ..resource.clone()
         };
     }
-    record.drain_until = 9;
+    record.drain_until = Instant::from_millis(9);
     record.warnings = vec!["w".into()];
     record.absent = true;
     record.run_error = Some(RunResult::Refused.because("guards"));
-    record.ended = Some(Ended { result: RunResult::Partial, at: 11, message: Some("m".into()) });
+    record.ended = Some(Ended { result: RunResult::Partial, at: Instant::from_millis(11), message: Some("m".into()) });
     record
 }
 

@@ -24,7 +24,7 @@ impl ResourceRecord {
 
     /// Says whether the run has begun its delete, and has ended that.
     fn has_ended_call(&self) -> bool {
-        self.status.is_settled() && self.status != Status::Deleted && self.delete.started_at > 0
+        self.status.is_settled() && self.status != Status::Deleted && self.delete.started_at.is_set()
     }
 }
 
@@ -50,7 +50,7 @@ impl RunRecord {
 
     /// Says whether one of these deletes in `stack` has outlasted its first call. A nested stack counts if one in it has.
     pub fn has_slow_delete(&self, stack: &str, ids: &BTreeSet<&String>) -> bool {
-        let is_slow = |row: &ResourceRecord| row.is_unsettled() && row.delete.accepted_at > 0;
+        let is_slow = |row: &ResourceRecord| row.is_unsettled() && row.delete.accepted_at.is_set();
         let mut rows = self.in_stack(stack).filter(|(id, _)| ids.iter().any(|wanted| wanted == id));
         rows.any(|(id, row)| is_slow(row) || self.within(&nesting::nested_name(stack, id)).any(is_slow))
     }

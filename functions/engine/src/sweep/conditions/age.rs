@@ -6,9 +6,11 @@
 //! Wednesday, a push fails in `Data`, which `Web` needs. `Web` is now due on Saturday. However often `Data` fails, `Web` is due on
 //! Sunday at the latest, which is twice the period after its own push. Otherwise a broken shared stack would hold all its users.
 
+use std::time::Duration;
+
 use ebb_model::cdkd::history::{Push, PushEnd};
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, Refusal, Result, RunError, text};
+use ebb_model::{Instant, Refusal, Result, RunError, text};
 
 use super::ttl::Ttl;
 use crate::sweep::due::TagReading;
@@ -25,7 +27,7 @@ pub struct Pushes {
 
 /// The moment from which an age counts.
 pub(super) struct Start<'a> {
-    pub(super) at: Millis,
+    pub(super) at: Instant,
     cause: Cause<'a>,
 }
 
@@ -39,7 +41,7 @@ enum Cause<'a> {
 impl Pushes {
     /// Returns the moment from which the age counts: the latest of `deployed_at`, its own push and the push of a needed stack.
     /// The last one adds at most one `period`. `period` is the age at which the stack is due, in seconds.
-    pub(super) fn start(&self, deployed_at: Millis, period: u64) -> Start<'_> {
+    pub(super) fn start(&self, deployed_at: Instant, period: u64) -> Start<'_> {
         let mut start = Start { at: deployed_at, cause: Cause::State };
         if let Some(push) = self.own.as_ref().filter(|push| push.started_at > start.at) {
             start = Start { at: push.started_at, cause: Cause::OwnPush };
@@ -59,8 +61,8 @@ impl Pushes {
 
 impl Start<'_> {
     /// Returns when the stack is due, which is `period` seconds after this start.
-    pub(super) fn due(&self, period: u64) -> Millis {
-        self.at.saturating_add(period.saturating_mul(1000))
+    pub(super) fn due(&self, period: u64) -> Instant {
+        self.at + Duration::from_secs(period)
     }
 
     /// Says which push has not reached the stack, if its age counts from such a push.
@@ -73,8 +75,8 @@ impl Start<'_> {
 
 impl Facts {
     /// Returns an error if the stack is due at `now` unless a run that Ebb cannot read is a push. Otherwise returns `None`.
-    pub(super) fn doubt_of_age(&self, period: u64, now: Millis) -> Option<RunError> {
-        let deployed_at = self.deployed_at.unwrap_or(0);
+    pub(super) fn doubt_of_age(&self, period: u64, now: Instant) -> Option<RunError> {
+        let deployed_at = self.deployed_at.unwrap_or(Instant::EPOCH);
         if self.pushes.start(deployed_at, period).due(period) <= now
             || self.pushes.certain().start(deployed_at, period).due(period) > now
         {
@@ -108,20 +110,20 @@ impl Select {
 impl Tree {
     /// Returns the moment from which `select` counts its age, or `None` if its state is unreadable or has no time. Without a
     /// period, only its own pushes count.
-    pub fn last_push_at(&self, select: &Select) -> Option<Millis> {
+    pub fn last_push_at(&self, select: &Select) -> Option<Instant> {
         let facts = self.facts.as_ref().ok()?;
         Some(facts.pushes.certain().start(facts.deployed_at?, facts.period(select).unwrap_or(0)).at)
     }
 
     /// Whether it has been due for twice the age at which the sweep takes it.
-    pub(crate) fn is_long_overdue(&self, select: &Select, now: Millis) -> bool {
+    pub(crate) fn is_long_overdue(&self, select: &Select, now: Instant) -> bool {
         let period = self.facts.as_ref().ok().and_then(|facts| facts.period(select));
         let (Some(period), Some(pushed_at)) = (period, self.last_push_at(select)) else { return false };
-        select.counts_pushes() && now >= pushed_at.saturating_add(period.saturating_mul(3 * 1000))
+        select.counts_pushes() && now >= pushed_at + Duration::from_secs(period).saturating_mul(3)
     }
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.
-    pub fn refuse_pushed(&self, select: &Select, chosen_at: Millis) -> Result<()> {
+    pub fn refuse_pushed(&self, select: &Select, chosen_at: Instant) -> Result<()> {
         if let Some(closed) = &select.closed {
             self.check_as_judged(closed)?;
         }
@@ -134,7 +136,7 @@ impl Tree {
             return Err(Refusal::DeployedAgain.because(format!("the stack is no longer due: {why}")));
         }
         let pushes = facts.pushes.certain();
-        let start = pushes.start(facts.deployed_at.unwrap_or(0), period);
+        let start = pushes.start(facts.deployed_at.unwrap_or(Instant::EPOCH), period);
         // A new state has a refusal of its own, in every sweep.
         if start.due(period) <= chosen_at || matches!(start.cause, Cause::State) {
             return Ok(());

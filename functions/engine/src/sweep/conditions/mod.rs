@@ -8,7 +8,7 @@ mod ttl;
 use ebb_model::cdkd::tag_values::{NO_SINGLE_VALUE, hash};
 use ebb_model::time::age::in_words;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, Refusal, RunError};
+use ebb_model::{Instant, Refusal, RunError};
 
 use super::Select;
 use super::due::TagReading;
@@ -22,7 +22,7 @@ pub(super) const ANY_VALUE: &str = "*";
 pub(super) struct ReadStack<'a> {
     pub(super) tree: &'a Tree,
     pub(super) facts: &'a Facts,
-    pub(super) now: Millis,
+    pub(super) now: Instant,
 }
 
 impl ReadStack<'_> {
@@ -85,7 +85,7 @@ impl ReadStack<'_> {
 
     /// Returns an exclusion if the stack was deployed at `since` or later. Every deployment writes its time, so a state without
     /// one was not deployed since.
-    fn deployed_since(&self, since: Millis) -> Option<Excluded> {
+    fn deployed_since(&self, since: Instant) -> Option<Excluded> {
         let at = self.facts.deployed_at.filter(|at| *at >= since)?;
         Some(self.stays(
             ExclusionReason::TooYoung,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_model::text::glob;
-use ebb_model::{Millis, root_of};
+use ebb_model::{Instant, root_of};
 use globset::GlobSet;
 
 use super::ReadStack;
@@ -62,7 +62,7 @@ impl Select {
         let names = NamePatterns::from_select(self);
         let mut matching = Vec::new();
         for (n, tree) in trees.iter().enumerate().filter(|(_, tree)| names.unmet(tree).is_none()) {
-            if tree.facts.as_ref().ok().is_none_or(|facts| ReadStack { tree, facts, now: Millis::MAX }.has_tags(self)) {
+            if tree.facts.as_ref().ok().is_none_or(|facts| ReadStack { tree, facts, now: Instant::MAX }.has_tags(self)) {
                 matching.push(n);
             }
         }

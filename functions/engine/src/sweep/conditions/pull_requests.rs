@@ -3,10 +3,12 @@
 //! For a sweep by age, "seen open" counts as a deployment. For example, a sweep takes what is older than 14 days, and the workflow
 //! last saw pull request 42 open on 1 March. Its stacks are due on 15 March at the earliest, however old their deployment is.
 
+use std::time::Duration;
+
 use ebb_model::cdkd::history::PushEnd;
 use ebb_model::pull_request::KEEP_LABEL;
 use ebb_model::time::words::day_and_time;
-use ebb_model::{Millis, Refusal, Result};
+use ebb_model::{Instant, Refusal, Result};
 
 use crate::previews::closed::ClosedPreviews;
 use crate::previews::records::Record;
@@ -17,8 +19,8 @@ use crate::sweep::tree::Facts;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeenInUse {
     number: u64,
-    at: Option<Millis>,
-    grace_until: Option<Millis>,
+    at: Option<Instant>,
+    grace_until: Option<Instant>,
 }
 
 impl SeenInUse {
@@ -29,12 +31,12 @@ impl SeenInUse {
 
 impl Facts {
     /// Says why a pull request spares the stack at `now` from a sweep that takes it after `period` seconds.
-    pub(super) fn spared_by_pull_request(&self, period: u64, now: Millis) -> Option<String> {
-        let mut latest: Option<(Millis, String)> = None;
+    pub(super) fn spared_by_pull_request(&self, period: u64, now: Instant) -> Option<String> {
+        let mut latest: Option<(Instant, String)> = None;
         for SeenInUse { number, at, grace_until } in &self.pull_requests {
             let by_use = at.map(|at| {
                 let why = format!("pull request {number} was open or had the label {KEEP_LABEL} on {} UTC", day_and_time(at));
-                (at.saturating_add(period.saturating_mul(1000)), why)
+                (at + Duration::from_secs(period), why)
             });
             let by_grace = grace_until.map(|until| (until, format!("pull request {number} is closed, but within its grace")));
             latest = latest.max(by_use).max(by_grace);
@@ -54,7 +56,7 @@ impl Tree {
         if facts.is_list {
             return Ok(());
         }
-        let mut pushed_at = facts.deployed_at.unwrap_or(0);
+        let mut pushed_at = facts.deployed_at.unwrap_or(Instant::EPOCH);
         if let Some(push) = facts.pushes.own.as_ref().filter(|push| push.started_at > judged.last_push_at) {
             if let PushEnd::Unread(why) = &push.end {
                 return Err(why.run_result.because(format!("Ebb cannot tell when it was last deployed: {}", why.message)));

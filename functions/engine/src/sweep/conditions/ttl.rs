@@ -2,7 +2,7 @@
 //!
 //! Unlike `lifetimeTag`, this only spares stacks. So the tag of one resource is enough, in any letter case, and a date counts, too.
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_model::time::words::day_and_time;
 
 use super::ReadStack;
@@ -15,7 +15,7 @@ const TAG: &str = "ttl";
 
 pub(super) enum Ttl {
     Seconds(u64),
-    Until(Millis),
+    Until(Instant),
     Unreadable(Unknown),
 }
 

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::tag_values::{NO_SINGLE_VALUE, ValueHash, hash};
 use ebb_model::id::nesting;
-use ebb_model::{Millis, Refusal, Result, RunError, StackRef, text};
+use ebb_model::{Instant, Refusal, Result, RunError, StackRef, text};
 
 use self::numbers::Numbers;
 pub use self::others::OtherPreviews;
@@ -62,7 +62,7 @@ struct Member {
 impl Previews {
     /// The previews among the stacks that `select` matches. It notes what the states show at `now`, the start of the sweep. The
     /// caller adds keeps and locks. The `locked` stacks count even if they have no state.
-    pub fn find(trees: &[Tree], locked: &[StackRef], select: &Select, now: Millis) -> Previews {
+    pub fn find(trees: &[Tree], locked: &[StackRef], select: &Select, now: Instant) -> Previews {
         let mut members = members(trees, locked, select);
         let mut groups = Vec::new();
         if let Some(closed) = &select.closed {
@@ -147,7 +147,7 @@ impl Previews {
     }
 
     /// Why the sweep that began at `now` does not choose this due stack. `None` if its preview is not in use.
-    pub(super) fn exclusion(&self, tree: &Tree, select: &Select, now: Millis) -> Option<Excluded> {
+    pub(super) fn exclusion(&self, tree: &Tree, select: &Select, now: Instant) -> Option<Excluded> {
         let stack = tree.stack_ref();
         let error = self.check(&stack).err()?;
         if !error.is(Refusal::PreviewInUse) {
@@ -250,7 +250,7 @@ fn group(members: &[Member]) -> Vec<usize> {
 
 /// Returns why the stack's state makes its preview wait, or `None` if the stack is due. The sweep's regions do not count: a stack
 /// that was deployed today in another region shows a use, too.
-fn use_by_state(tree: &Tree, select: &Select, now: Millis) -> Option<InUse> {
+fn use_by_state(tree: &Tree, select: &Select, now: Instant) -> Option<InUse> {
     let Ok(facts) = &tree.facts else { return Some(InUse::NeedsAttention) };
     match (ReadStack { tree, facts, now }).unmet(select) {
         Some(unmet) if unmet.problem.is_some() => Some(InUse::NeedsAttention),

@@ -37,7 +37,7 @@ impl SweepRequest {
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::{Result, Target};
+    use ebb_model::{Instant, Result, Target};
     use serde_json::{Value, json};
 
     use crate::sweep::{Sweep, SweepRequest};
@@ -51,7 +51,7 @@ mod tests {
     fn begin(fields: &Value) -> Result<Sweep> {
         let mut request = json!({"name": "n", "confirm": "n", "select": {"lifetimeTag": "ttl"}});
         fields.as_object().unwrap().iter().for_each(|(name, value)| request[name] = value.clone());
-        Sweep::begin(SweepRequest::parse(&request.to_string())?, EXECUTION, 1, "cdkd")
+        Sweep::begin(SweepRequest::parse(&request.to_string())?, EXECUTION, Instant::from_millis(1), "cdkd")
     }
 
     #[test]

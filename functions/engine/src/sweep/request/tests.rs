@@ -1,6 +1,6 @@
 use ebb_model::request::context::RequestContext;
 use ebb_model::request::name_of_command;
-use ebb_model::{RunError, RunResult};
+use ebb_model::{Instant, RunError, RunResult};
 use serde_json::{Value, json};
 
 use super::*;
@@ -227,10 +227,11 @@ fn a_sweep_that_does_not_fit_into_a_payload_is_refused() {
 fn a_notice_is_given_beside_the_request_and_never_for_a_dry_run() {
     let begin = |request: &Value, hours: Value| {
         let input = json!({"noticeHours": hours, "request": request});
-        SweepRequest::parse(&input.to_string()).and_then(|request| super::super::Sweep::begin(request, "arn", 1, "cdkd"))
+        SweepRequest::parse(&input.to_string())
+            .and_then(|request| super::super::Sweep::begin(request, "arn", Instant::from_millis(1), "cdkd"))
     };
     let request: Value = serde_json::from_str(EXAMPLE).unwrap();
-    assert_eq!(begin(&request, 24.into()).unwrap().notice_until, Some(86_400_001));
+    assert_eq!(begin(&request, 24.into()).unwrap().notice_until, Some(Instant::from_millis(86_400_001)));
     assert_eq!(begin(&request, 0.into()).unwrap().notice_until, None);
     assert_eq!(begin(&with("dryRun", true.into()), 24.into()).unwrap().notice_until, None);
     assert!(begin(&request, 169.into()).unwrap_err().message.contains("`noticeHours` must be at most 168"));
@@ -245,7 +246,7 @@ fn a_sweep_with_a_notice_has_its_caller() {
     let sweep = Sweep::begin(
         request,
         &format!("arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:{}", name_of_command("old", 7)),
-        1,
+        Instant::from_millis(1),
         "cdkd",
     )
     .unwrap();

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_model::id::nesting;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::glob;
-use ebb_model::{Millis, Result, RunError, RunResult, Scope, StackRef, WarningKind, is_region, is_stack_name, text};
+use ebb_model::{Instant, Result, RunError, RunResult, Scope, StackRef, WarningKind, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 
 use super::conditions::ReadStack;
@@ -92,7 +92,7 @@ pub struct Earlier {
 impl Earlier {
     /// Returns the stack's sort key: when a sweep last left it, then its last push. Among stacks that do not wait for each other,
     /// the lowest comes first: those that no sweep has tried, then the longest untried.
-    pub fn rank(&self, tree: &Tree) -> (Option<Millis>, Option<Millis>) {
+    pub fn rank(&self, tree: &Tree) -> (Option<Instant>, Option<Instant>) {
         (self.failures.last(tree), tree.last_push_at(&Select::default()))
     }
 
@@ -139,17 +139,17 @@ pub struct Chosen {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub granted_to: Vec<String>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
-    pub written: BTreeMap<String, Option<Millis>>,
+    pub written: BTreeMap<String, Option<Instant>>,
     pub forecast: Forecast,
     /// The value of its tag `owner`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     /// When it was last deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub deployed_at: Option<Millis>,
+    pub deployed_at: Option<Instant>,
     /// With `olderThan` or a lifetime: the push from which its age counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_push_at: Option<Millis>,
+    pub last_push_at: Option<Instant>,
     /// The resources whose data is deleted with them, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
@@ -165,7 +165,7 @@ pub struct Chosen {
 }
 
 /// The numbers of the trees that meet every condition, and all others with the first condition that they do not meet.
-pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
+pub fn pick(trees: &[Tree], select: &Select, now: Instant) -> (Vec<usize>, Vec<Excluded>) {
     let names = NamePatterns::from_select(select);
     let (mut picked, mut excluded) = (Vec::new(), Vec::new());
     for (n, tree) in trees.iter().enumerate() {
@@ -183,7 +183,7 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
 }
 
 /// Returns why a stack whose name matches is not picked, or `None` if its region, state, age and tags allow that.
-fn unmet_condition(tree: &Tree, select: &Select, now: Millis) -> Option<Excluded> {
+fn unmet_condition(tree: &Tree, select: &Select, now: Instant) -> Option<Excluded> {
     if !is_region(&tree.region) || !is_stack_name(&tree.stack) {
         let message = "its key has no valid stack name or no valid region. If the state names no region, tear the stack down by \
                        itself, with `region`";

@@ -1,7 +1,9 @@
 //! Which stacks need attention, and what a stack keeps when it is torn down in part.
 
-use ebb_model::RunResult;
+use std::time::Duration;
+
 use ebb_model::cdkd::unfinished;
+use ebb_model::{Instant, RunResult};
 use serde_json::{Value, json};
 
 use super::{Problem, Select, Selection};
@@ -157,14 +159,14 @@ fn a_stack_that_is_torn_down_in_part_keeps_its_age() {
 #[test]
 fn a_stack_that_is_torn_down_in_part_keeps_its_date_until_it_is_deployed_again() {
     let stacks = [
-        stack("Due").trimmed(100, &[(TAG, NOW - 1)]),
+        stack("Due").trimmed(100, &[(TAG, NOW - Duration::from_millis(1))]),
         // The resource with the latest date is deleted.
-        stack("Later").tagged(due()).trimmed(100, &[(TAG, NOW + 1)]),
-        stack("OtherTag").trimmed(100, &[("created", 1)]),
+        stack("Later").tagged(due()).trimmed(100, &[(TAG, NOW + Duration::from_millis(1))]),
+        stack("OtherTag").trimmed(100, &[("created", Instant::from_millis(1))]),
         stack("Parent").written(100),
-        stack("Parent~Child").trimmed(100, &[(TAG, 1)]),
+        stack("Parent~Child").trimmed(100, &[(TAG, Instant::from_millis(1))]),
         stack("Redeployed").written(1),
-        stack("Redeployed~Child").trimmed(100, &[(TAG, 1)]),
+        stack("Redeployed~Child").trimmed(100, &[(TAG, Instant::from_millis(1))]),
     ];
     let selected = by_date(&stacks);
     assert_eq!(chosen(&selected), ["Due", "Parent"]);

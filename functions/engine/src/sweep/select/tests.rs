@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -353,13 +355,13 @@ proptest! {
             }
         }
         prop_assert!(selected.chosen.len() <= limit.unwrap_or(12));
-        prop_assert!(NOW > 0);
+        prop_assert!(NOW.is_set());
     }
 }
 
 #[test]
 fn a_stack_that_was_deployed_after_the_plan_stays() {
     let stacks = [stack("Old").written(3), stack("New").written(1)];
-    let selected = selection(&stacks, &Select { deployed_before: Some(NOW - 2 * HOUR * 1000), ..everything() });
+    let selected = selection(&stacks, &Select { deployed_before: Some(NOW - Duration::from_hours(2)), ..everything() });
     assert_eq!((chosen(&selected), excluded(&selected)), (vec!["Old"], vec![("New", "TooYoung")]));
 }

@@ -6,7 +6,7 @@ use ebb_model::json::is_default;
 use ebb_model::request::label;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::count;
-use ebb_model::{Millis, RequestOption, Run, StackRef, text};
+use ebb_model::{Instant, RequestOption, Run, StackRef, text};
 use serde::{Deserialize, Serialize};
 pub use words::in_few_words;
 
@@ -50,7 +50,7 @@ pub struct StuckLeftover {
     /// If it stands for orphans: their IDs. The lists are empty if there is no room for them.
     pub orphans: Option<Orphans>,
     /// When a later teardown has left more. The printed delete spares that, because it may still have its time to undo.
-    pub left_before: Option<Millis>,
+    pub left_before: Option<Instant>,
 }
 
 /// The IDs of orphans, by what ends their call.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_model::aws::links;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::text::fit::List;
-use ebb_model::{Millis, Refusal, RunResult, text};
+use ebb_model::{Instant, Refusal, RunResult, text};
 use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
@@ -35,10 +35,10 @@ pub struct StackReport {
     /// The value of its tag `owner`.
     pub owner: Option<String>,
     /// When it was last deployed, in milliseconds since 1970.
-    pub deployed_at: Option<Millis>,
+    pub deployed_at: Option<Instant>,
     /// With `olderThan` or `lifetimeTag`: the time from which its age counts. Unlike `deployedAt`, it includes the pushes that have
     /// changed nothing or have not reached the stack.
-    pub last_push_at: Option<Millis>,
+    pub last_push_at: Option<Instant>,
     /// For a dry run: the first resources whose data would be lost.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,

@@ -1,4 +1,4 @@
-use ebb_model::{Layout, StateDoc};
+use ebb_model::{Instant, Layout, StateDoc};
 use serde_json::{Value, json};
 
 use super::*;
@@ -52,7 +52,7 @@ fn a_cluster_and_its_instances_know_that_a_deleted_instance_has_started_it() {
     let writer = record.resources.get_mut("S/Writer").unwrap();
     writer.delete.callback_context.started_cluster = Some(started.clone());
     for status in [Status::InFlight, Status::Deleted] {
-        writer.change(status, 1).unwrap();
+        writer.change(status, Instant::from_millis(1)).unwrap();
     }
     let cluster_of = |record: &RunRecord, id| started_cluster(record, &graph.nodes()[node(&graph, id)]);
     assert_eq!(["Aurora", "Reader"].map(|id| cluster_of(&record, id)), [Some(started.clone()), Some(started.clone())]);

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::{CallbackContext, Code, Reason};
 use serde_json::json;
 
@@ -187,16 +189,16 @@ fn the_record_marks_a_resource_that_did_not_exist_any_more() {
     let mut bench = Bench::new(json!([["A", QUEUE]]));
     bench.plan(&[]);
     let mut result = bench.result("A", TaskOutcome::InProgress);
-    result.callback_delay_ms = Some(0);
+    result.callback_delay = Some(Duration::ZERO);
     result.callback_context = Some(json!({"token": "t"}).into());
     bench.plan(&[result]);
     let mut result = bench.result("A", TaskOutcome::Deleted);
-    (result.already, result.ms) = (true, 40);
+    (result.already, result.took) = (true, Duration::from_millis(40));
     bench.plan(&[result]);
     let row = bench.row("A");
     assert_eq!(
-        (row.delete.already, row.delete.callback_context.clone(), row.delete.ms, row.delete.ended_at),
-        (true, CallbackContext::default(), 40, bench.now)
+        (row.delete.already, row.delete.callback_context.clone(), row.delete.took, row.delete.ended_at),
+        (true, CallbackContext::default(), Duration::from_millis(40), bench.now)
     );
 }
 
@@ -205,17 +207,25 @@ fn the_record_marks_a_resource_that_did_not_exist_any_more() {
 fn the_record_has_the_end_of_each_delete_and_what_it_waited_for() {
     let ended = |bench: &Bench, id: &str, ended_at| TaskResult { ended_at, ..bench.result(id, TaskOutcome::Deleted) };
     // The worker's clock may be wrong, so the end is moved between the start of the delete and the next plan.
-    for (by_worker, recorded) in [(T + 6_300, T + 6_300), (T, T + 5_500), (T + 90_000, T + 7_000)] {
+    for (by_worker, recorded) in [
+        (T + Duration::from_millis(6_300), T + Duration::from_millis(6_300)),
+        (T, T + Duration::from_millis(5_500)),
+        (T + Duration::from_secs(90), T + Duration::from_secs(7)),
+    ] {
         let rows = json!([["Quick", QUEUE, null, {}, ["Last"]], ["Slow", QUEUE, null, {}, ["Last"]], ["Last", QUEUE]]);
         let mut bench = Bench::new(rows);
         bench.plan(&[]);
-        let results = [ended(&bench, "Quick", T + 1_100), ended(&bench, "Slow", T + 5_000)];
-        bench.now = T + 5_500;
+        let results =
+            [ended(&bench, "Quick", T + Duration::from_millis(1_100)), ended(&bench, "Slow", T + Duration::from_secs(5))];
+        bench.now = T + Duration::from_millis(5_500);
         bench.plan(&results);
-        assert_eq!((bench.row("Quick").delete.ended_at, bench.row("Slow").delete.ended_at), (T + 1_100, T + 5_000));
+        assert_eq!(
+            (bench.row("Quick").delete.ended_at, bench.row("Slow").delete.ended_at),
+            (T + Duration::from_millis(1_100), T + Duration::from_secs(5))
+        );
         assert_eq!((bench.row("Slow").waited_for.as_deref(), bench.row("Last").waited_for.as_deref()), (None, Some("S/Slow")));
         let result = ended(&bench, "Last", by_worker);
-        bench.now = T + 7_000;
+        bench.now = T + Duration::from_secs(7);
         bench.plan(&[result]);
         assert_eq!(bench.row("Last").delete.ended_at, recorded);
     }
@@ -248,8 +258,8 @@ fn a_delete_whose_worker_cannot_use_its_role_fails_after_ten_minutes() {
         let results = bench.all(TaskOutcome::InProgress).into_iter();
         let results: Vec<_> = results.map(|result| result.because(Code::Unavailable, "AccessDenied")).collect();
         bench.plan(&results);
-        bench.now += 1_000 * bench.seconds().max(1);
+        bench.now += Duration::from_secs(bench.seconds().max(1));
     }
     assert_eq!((bench.status("Queue"), bench.message("Queue")), (Status::Failed, "for 10 minutes: AccessDenied"));
-    assert!((600_000..900_000).contains(&(bench.now - T)), "{}", bench.now - T);
+    assert!((600..900).contains(&(bench.now - T).as_secs()), "{:?}", bench.now - T);
 }

@@ -1,4 +1,6 @@
-use ebb_model::{Code, Preflight, Reason, RunResult};
+use std::time::Duration;
+
+use ebb_model::{Code, Instant, Preflight, Reason, RunResult};
 use serde_json::{Value, json};
 
 use super::{Bench, CLEAR, CriticalPath, QUEUE, TABLE};
@@ -6,7 +8,6 @@ use crate::graph::testing;
 use crate::stored::record::PlanNext;
 use crate::{Status, TaskMode, TaskOutcome, TaskResult};
 
-const MINUTE: u64 = 60_000;
 const DENIED: &str = "not authorized to perform: dynamodb:DescribeTable";
 
 fn unknown(bench: &Bench, id: &str) -> TaskResult {
@@ -20,14 +21,14 @@ fn rows() -> Value {
 }
 
 /// Answers every check of the table with an error, until something else is planned. Returns how long that took.
-fn without_answer(bench: &mut Bench) -> u64 {
+fn without_answer(bench: &mut Bench) -> Duration {
     let begun = bench.now;
     while bench.record.answer.next == PlanNext::Wave && bench.tasks()[0].is_preflight() {
         assert_eq!(bench.wave(), ["Table"], "nothing is deleted meanwhile");
         let result = unknown(bench, "Table");
         while bench.plan(std::slice::from_ref(&result)) == PlanNext::Wait {
             assert!((1..=15).contains(&bench.seconds()));
-            bench.now += bench.seconds() * 1000;
+            bench.now += Duration::from_secs(bench.seconds());
         }
     }
     bench.now - begun
@@ -38,7 +39,7 @@ fn without_answer(bench: &mut Bench) -> u64 {
 fn a_run_is_refused_if_a_preflight_check_has_no_result() {
     let mut bench = Bench::new(rows());
     bench.plan(&[]);
-    assert_eq!(without_answer(&mut bench), 2 * MINUTE);
+    assert_eq!(without_answer(&mut bench), Duration::from_mins(2));
     assert_eq!(bench.record.answer.next, PlanNext::Finish);
     let run_error = bench.record.run_error.clone().unwrap();
     assert_eq!(run_error.run_result, RunResult::Refused);
@@ -70,16 +71,16 @@ fn interrupt(bench: &mut Bench, code: &str, bookmark: Option<Value>) -> u64 {
     let results: Vec<TaskResult> = bench.all(unknown).into_iter().map(with_bookmark).collect();
     let begun = bench.now;
     while bench.plan(&results) == PlanNext::Wait {
-        bench.now += bench.seconds() * 1000;
+        bench.now += Duration::from_secs(bench.seconds());
     }
-    (bench.now - begun) / 1000
+    (bench.now - begun).as_secs()
 }
 
 #[test]
 fn a_throttled_check_is_repeated_for_fifteen_minutes_also_after_one_fault() {
     let mut bench = api_with_stage();
     let begun = bench.now;
-    while bench.now - begun < 5 * MINUTE {
+    while bench.now - begun < Duration::from_mins(5) {
         interrupt(&mut bench, THROTTLE, Some(json!("stuck")));
         assert!(bench.record.run_error.is_none());
     }
@@ -87,7 +88,7 @@ fn a_throttled_check_is_repeated_for_fifteen_minutes_also_after_one_fault() {
     while bench.record.answer.next == PlanNext::Wave {
         interrupt(&mut bench, THROTTLE, Some(json!("stuck")));
     }
-    assert!((15..19).contains(&((bench.now - begun) / MINUTE)), "{}", bench.now - begun);
+    assert!((15..19).contains(&((bench.now - begun).as_secs() / 60)), "{:?}", bench.now - begun);
     let run_error = bench.record.run_error.clone().unwrap();
     assert!(["Api: ", "(NotChecked)", THROTTLE].iter().all(|text| run_error.message.contains(text)), "{run_error}");
 }
@@ -135,7 +136,7 @@ fn a_preflight_check_can_succeed_later() {
     bench.plan(&[]);
     let result = unknown(&bench, "Table");
     assert_eq!((bench.plan(&[result]), bench.seconds()), (PlanNext::Wait, 15));
-    bench.now += 15_000;
+    bench.now += Duration::from_secs(15);
     assert_eq!((bench.plan(&[]), bench.tasks()[0].is_preflight()), (PlanNext::Wave, true));
     let results = bench.all(CLEAR);
     assert_eq!((bench.plan(&results), bench.wave().len()), (PlanNext::Wave, 2));
@@ -149,11 +150,11 @@ fn an_error_of_the_preflight_check_does_not_count_for_the_delete() {
     bench.plan(&[]);
     let result = unknown(&bench, "Table");
     bench.plan(&[result]);
-    bench.now += 15_000;
+    bench.now += Duration::from_secs(15);
     bench.plan(&[]);
     let results = bench.all(CLEAR);
     bench.plan(&results);
-    bench.now += 10 * MINUTE;
+    bench.now += Duration::from_mins(10);
     let result = bench.result("Table", TaskOutcome::InProgress).because(Code::Unavailable, "SlowDown");
     bench.plan(&[result]);
     assert_eq!(bench.status("Table"), Status::InProgress);
@@ -168,10 +169,10 @@ fn after_a_pause_the_guards_are_checked_again() {
     bench.paused = true;
     assert_eq!(bench.plan(&results), PlanNext::Wait);
     for _ in 0..3 {
-        bench.now += MINUTE;
+        bench.now += Duration::from_mins(1);
         assert_eq!(bench.plan(&[]), PlanNext::Wait);
     }
-    (bench.paused, bench.now) = (false, bench.now + MINUTE);
+    (bench.paused, bench.now) = (false, bench.now + Duration::from_mins(1));
     assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["Table".to_owned()]));
     assert!(bench.tasks()[0].is_preflight());
     let protected = bench.refuses("Table", Code::Protected, "deletion protection is on");
@@ -187,9 +188,10 @@ fn after(minutes: u64, paused: bool) -> Bench {
     let results = bench.all(CLEAR);
     bench.plan(&results);
     assert_eq!(bench.wave(), ["First"]);
-    let mut results = vec![TaskResult { callback_delay_ms: Some(60_000), ..bench.result("First", TaskOutcome::InProgress) }];
+    let mut results =
+        vec![TaskResult { callback_delay: Some(Duration::from_mins(1)), ..bench.result("First", TaskOutcome::InProgress) }];
     for _ in 0..minutes {
-        bench.now += MINUTE;
+        bench.now += Duration::from_mins(1);
         bench.plan(&results);
         results = if bench.record.answer.next == PlanNext::Wave {
             vec![bench.result("First", TaskOutcome::InProgress)]
@@ -198,14 +200,14 @@ fn after(minutes: u64, paused: bool) -> Bench {
         };
     }
     while bench.wave() != ["First"] {
-        bench.now += 10_000;
+        bench.now += Duration::from_secs(10);
         bench.plan(&[]);
     }
     let deleted = bench.all(TaskOutcome::Deleted);
     if paused {
         bench.paused = true;
         assert_eq!(bench.plan(&deleted), PlanNext::Wait);
-        (bench.paused, bench.now) = (false, bench.now + MINUTE);
+        (bench.paused, bench.now) = (false, bench.now + Duration::from_mins(1));
         bench.plan(&[]);
     } else {
         bench.plan(&deleted);
@@ -228,8 +230,8 @@ fn a_delete_repeats_a_preflight_check_that_is_too_old() {
 #[test]
 fn a_checked_resource_is_compared_again_before_its_delete() {
     let mut bench = after(1, false);
-    bench.record.deployed_at = 5;
-    assert_eq!(bench.tasks()[0].deployed_at, 5);
+    bench.record.deployed_at = Instant::from_millis(5);
+    assert_eq!(bench.tasks()[0].deployed_at, Instant::from_millis(5));
 }
 
 // After the first delete, the run is not refused any more.
@@ -256,11 +258,11 @@ fn a_delete_whose_check_has_no_result_waits_and_is_skipped() {
         let result = unknown(&bench, "Table");
         bench.plan(&[result]);
         while bench.record.answer.next == PlanNext::Wait {
-            bench.now += bench.seconds() * 1000;
+            bench.now += Duration::from_secs(bench.seconds());
             bench.plan(&[]);
         }
     }
-    assert_eq!((bench.now - begun, bench.code("Table")), (2 * MINUTE, Some("Guarded")));
+    assert_eq!((bench.now - begun, bench.code("Table")), (Duration::from_mins(2), Some("Guarded")));
     assert!(bench.message("Table").contains(DENIED), "{}", bench.message("Table"));
 }
 
@@ -275,7 +277,7 @@ fn only_the_first_check_compares_a_container_with_the_stack() {
     let results = bench.all(CLEAR);
     bench.plan(&results);
     assert_eq!(bench.wave(), ["Rule"]);
-    bench.now += 10 * MINUTE;
+    bench.now += Duration::from_mins(10);
     let results = bench.all(TaskOutcome::Deleted);
     bench.plan(&results);
     let bus = &bench.tasks()[0];

@@ -1,4 +1,6 @@
-use ebb_model::{Code, RunResult};
+use std::time::Duration;
+
+use ebb_model::{Code, Instant, RunResult};
 use serde_json::json;
 
 use super::{Bench, QUEUE, TABLE, crashed};
@@ -19,13 +21,13 @@ fn after_four_crashes_of_its_preflight_check_a_resource_has_failed() {
             crashed(&bench, "Table")
         });
         preflights += usize::from(crash.is_some());
-        bench.now += bench.seconds() * 1000;
+        bench.now += Duration::from_secs(bench.seconds());
         bench.plan(crash.as_slice());
     }
     let row = bench.row("Table");
     assert_eq!(
         (preflights, row.reason.clone(), row.delete.started_at, row.delete.wave),
-        (4, Some(Code::WorkerCrashed.into()), 0, 0)
+        (4, Some(Code::WorkerCrashed.into()), Instant::EPOCH, 0)
     );
     assert_eq!(bench.status("Base"), Status::Blocked);
 }
@@ -38,7 +40,7 @@ fn a_preflight_check_is_repeated_until_its_worker_starts() {
     for _ in 0..20 {
         let result = bench.result("Table", TaskOutcome::InProgress).because(Code::WorkerNotStarted, "the account's limit");
         assert_eq!((bench.plan(&[result]), bench.seconds()), (PlanNext::Wait, 15));
-        bench.now += 15_000;
+        bench.now += Duration::from_secs(15);
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         assert!(bench.wave() == ["Table"] && bench.tasks()[0].is_preflight(), "nothing is deleted meanwhile");
     }
@@ -54,10 +56,10 @@ fn a_run_is_refused_if_no_worker_starts_for_an_hour() {
     while bench.plan(&[]) == PlanNext::Wave {
         let result = bench.result("Table", TaskOutcome::InProgress).because(Code::WorkerNotStarted, "the account's limit");
         if bench.plan(&[result]) == PlanNext::Wait {
-            bench.now += 15_000;
+            bench.now += Duration::from_secs(15);
         }
     }
-    assert_eq!(bench.now - begun, 60 * 60_000);
+    assert_eq!(bench.now - begun, Duration::from_hours(1));
     let run_error = bench.record.run_error.clone().unwrap();
     assert!(run_error.run_result == RunResult::Refused && run_error.message.contains("WorkerNotStarted"), "{run_error}");
 }

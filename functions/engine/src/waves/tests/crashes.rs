@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use serde_json::json;
 
 use super::super::DRAIN;
@@ -13,7 +15,7 @@ fn a_resource_has_failed_after_four_crashes_of_its_worker() {
         let result = crashed(&bench, "A");
         assert_eq!(bench.plan(&[result]), PlanNext::Wait, "crash {crash}");
         assert!(bench.seconds() <= 3, "a call that may not have begun is repeated soon: {}", bench.seconds());
-        bench.now += 3_000;
+        bench.now += Duration::from_secs(3);
         assert_eq!(bench.plan(&[]), PlanNext::Wave, "crash {crash}");
     }
     let result = crashed(&bench, "A");
@@ -47,17 +49,17 @@ fn a_run_ends_when_no_crashed_call_can_be_running() {
         } else {
             let result = crashed(&bench, "A");
             assert_eq!(bench.plan(&[result]), PlanNext::Wait);
-            bench.now += 2_000;
+            bench.now += Duration::from_secs(2);
             assert_eq!(bench.plan(&[]), PlanNext::Wave);
             let result = bench.result("A", TaskOutcome::Deleted);
             assert_eq!(bench.plan(&[result]), PlanNext::Wait);
         }
         assert_eq!(bench.status("A"), Status::Deleted);
-        assert_eq!(bench.seconds() * 1000, at + DRAIN.as_millis() as u64 - bench.now);
-        bench.now = at + DRAIN.as_millis() as u64 - 1;
+        assert_eq!(Duration::from_secs(bench.seconds()), at + DRAIN - bench.now);
+        bench.now = at + DRAIN - Duration::from_millis(1);
         assert_eq!(bench.plan(&[]), PlanNext::Wait);
         assert_eq!(bench.seconds(), 1, "a wait has whole seconds and at least one");
-        bench.now += 1;
+        bench.now += Duration::from_millis(1);
         assert_eq!(bench.plan(&[]), PlanNext::Finish);
     }
 }
@@ -70,6 +72,6 @@ fn a_run_with_an_error_also_waits_for_crashed_calls() {
     bench.plan(&results);
     bench.record.run_error = Some(ebb_model::RunResult::Error.because("an illegal change"));
     assert_eq!(bench.plan(&[]), PlanNext::Wait);
-    bench.now += DRAIN.as_millis() as u64;
+    bench.now += DRAIN;
     assert_eq!(bench.plan(&[]), PlanNext::Finish);
 }

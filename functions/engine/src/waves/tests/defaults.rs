@@ -1,5 +1,7 @@
 //! States that cdkd wrote for CDK's default constructs, and a way to plan their whole teardown.
 
+use std::time::Duration;
+
 use ebb_model::Layout;
 use ebb_model::cdkd::state::samples::doc;
 use serde_json::Value;
@@ -44,12 +46,12 @@ impl Bench {
             let results: Vec<TaskResult> = tasks.iter().map(&mut answer).collect();
             // A worker uses its time only for a delete that does not end.
             let waits = tasks.iter().zip(&results).filter(|(_, result)| result.outcome == TaskOutcome::InProgress);
-            self.now += waits.map(|(task, _)| task.max_wait_ms).max().unwrap_or(0);
+            self.now += waits.map(|(task, _)| task.max_wait).max().unwrap_or(Duration::ZERO);
             if self.plan(&results) == PlanNext::Finish {
                 assert_eq!(self.record.run_error, None);
                 return self;
             }
-            self.now += 1_000 * self.seconds();
+            self.now += Duration::from_secs(self.seconds());
         }
         panic!("the run does not end");
     }

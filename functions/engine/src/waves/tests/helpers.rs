@@ -134,7 +134,7 @@ fn the_run_waits_five_minutes_for_a_helper_that_does_not_answer() {
         false => succeeds(task),
     });
     assert!(bench.record.counts().is_clean());
-    assert!((300_000..420_000).contains(&(bench.now - T)), "{}", bench.now - T);
+    assert!((300..420).contains(&(bench.now - T).as_secs()), "{:?}", bench.now - T);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! A delete that has failed because its resource is in use.
 
+use std::time::Duration;
+
 use ebb_model::{Reason, Remedy};
 use serde_json::json;
 
@@ -14,7 +16,7 @@ fn in_use(bench: &Bench, outcome: TaskOutcome) -> TaskResult {
 
 /// Lets ten minutes pass, and ends the service's delete in the wave that polls it.
 fn service_ends(bench: &mut Bench, outcome: TaskOutcome) -> PlanNext {
-    bench.now += 600_000;
+    bench.now += Duration::from_mins(10);
     if bench.wave().is_empty() {
         bench.plan(&[]);
     }
@@ -28,7 +30,7 @@ fn with_a_slow_service(minutes: u64, result: impl Fn(&Bench) -> TaskResult) -> B
         json!([["Association", QUEUE, null, {}, ["Group"]], ["Group", QUEUE], ["Service", "AWS::CloudFront::Distribution"]]);
     let mut bench = Bench::with(rows, json!({"resourceTimeout": "AWS::CloudFront::Distribution=2h"}));
     bench.plan_after_checks();
-    bench.now += minutes * 60_000;
+    bench.now += Duration::from_mins(minutes);
     bench.plan(&[result(&bench), bench.result("Service", TaskOutcome::InProgress)]);
     bench
 }
@@ -42,7 +44,8 @@ fn it_gets_one_more_call_after_another_delete_and_what_it_needs_goes_on() {
         assert_eq!((service_ends(&mut bench, TaskOutcome::Deleted), bench.wave()), (PlanNext::Wave, vec!["Association".into()]));
         assert!(bench.tasks()[0].callback_context.begins_again);
         // AWS accepts the delete, which has its whole time again.
-        bench.plan(&[TaskResult { callback_delay_ms: Some(0), ..bench.result("Association", TaskOutcome::InProgress) }]);
+        bench
+            .plan(&[TaskResult { callback_delay: Some(Duration::ZERO), ..bench.result("Association", TaskOutcome::InProgress) }]);
         assert_eq!(bench.delete_all(), PlanNext::Finish);
         assert_eq!((bench.record.counts().deleted, bench.code("Association")), (3, None));
     }

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::Reason;
 use serde_json::json;
 
@@ -11,11 +13,11 @@ fn a_worker_waits_until_a_rate_limit_lets_the_next_delete_begin() {
     let mut bench = Bench::new(json!([["A", API], ["B", API], ["Nat", NAT]]));
     bench.plan_after_checks();
     let results = [bench.result("A", TaskOutcome::Deleted), bench.result("Nat", TaskOutcome::InProgress)];
-    bench.now += 10_000;
+    bench.now += Duration::from_secs(10);
     assert_eq!(bench.plan(&results), PlanNext::Wave);
-    assert_eq!((bench.wave(), bench.tasks()[0].max_wait_ms), (vec!["Nat".to_owned()], 20_000));
+    assert_eq!((bench.wave(), bench.tasks()[0].max_wait), (vec!["Nat".to_owned()], Duration::from_secs(20)));
     let results = bench.all(TaskOutcome::InProgress);
-    bench.now += 20_000;
+    bench.now += Duration::from_secs(20);
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert!(bench.wave().contains(&"B".to_owned()));
 }
@@ -81,19 +83,19 @@ fn deletes_wait_for_the_quota_of_their_type() {
     assert_eq!(bench.plan_after_checks(), PlanNext::Wave);
     assert_eq!(bench.wave(), ["C", "Q"]);
     let results = [bench.result("C", TaskOutcome::Deleted), bench.result("Q", TaskOutcome::Deleted)];
-    bench.now += 1_000;
+    bench.now += Duration::from_secs(1);
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!(bench.wave(), ["Nat"], "the quota of one type does not delay other types");
     let results = bench.all(TaskOutcome::Deleted);
     assert_eq!(bench.plan(&results), PlanNext::Wait, "the other APIs are still waiting");
     assert_eq!(bench.seconds(), 29);
-    bench.now = began + 29_999;
+    bench.now = began + Duration::from_millis(29_999);
     assert_eq!(bench.plan(&[]), PlanNext::Wait);
-    bench.now = began + 30_000;
+    bench.now = began + Duration::from_secs(30);
     assert_eq!(bench.plan(&[]), PlanNext::Wave);
     assert_eq!(bench.wave(), ["A"]);
     let results = bench.all(TaskOutcome::InProgress);
-    bench.now += 30_000;
+    bench.now += Duration::from_secs(30);
     bench.plan(&results);
     assert!(bench.wave().contains(&"B".to_owned()), "a delete in progress does not count any more: {:?}", bench.wave());
 }
@@ -108,7 +110,7 @@ fn a_quota_can_allow_several_deletes_at_once() {
     while bench.record.answer.next != PlanNext::Finish {
         waves.push((bench.wave().len(), bench.seconds()));
         let results = bench.all(TaskOutcome::Deleted);
-        bench.now += bench.seconds() * 1000;
+        bench.now += Duration::from_secs(bench.seconds());
         bench.plan(&results);
     }
     assert_eq!(waves, [(5, 0), (0, 1), (5, 0), (0, 1), (2, 0)]);

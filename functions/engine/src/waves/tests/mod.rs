@@ -34,7 +34,7 @@ mod whole;
 
 use std::collections::BTreeMap;
 
-use ebb_model::{Code, Millis, Preflight, Run};
+use ebb_model::{Code, Instant, Preflight, Run};
 use serde_json::{Value, json};
 
 use super::{PlanContext, advance, begin, tasks};
@@ -44,7 +44,7 @@ use crate::stored::record::PlanNext;
 use crate::task::OwnerQuestion;
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskOutcome, TaskResult};
 
-const T: Millis = 1_765_000_000_000;
+const T: Instant = Instant::from_millis(1_765_000_000_000);
 const API: &str = "AWS::ApiGateway::RestApi";
 const NAT: &str = "AWS::EC2::NatGateway";
 const QUEUE: &str = "AWS::SQS::Queue";
@@ -69,7 +69,7 @@ struct Bench {
     graph: Graph,
     critical_path: CriticalPath,
     record: RunRecord,
-    now: Millis,
+    now: Instant,
     segment: u32,
     paused: bool,
 }

@@ -1,6 +1,8 @@
 //! A part that AWS refuses to delete because it is in use. The error is that of
 //! <https://github.com/hashicorp/terraform-provider-aws/issues/19805>.
 
+use std::time::Duration;
+
 use ebb_model::provider::progress::PassingError;
 use ebb_model::{CallbackContext, Reason, Remedy};
 use serde_json::{Value, json};
@@ -105,7 +107,7 @@ fn conflict(bench: &Bench, outcome: TaskOutcome) -> TaskResult {
 
 /// The result of a worker that has had this error for `seconds`, and would go on retrying.
 fn retried(bench: &Bench, seconds: u64, remedy: Remedy) -> TaskResult {
-    let (reason, since) = (Reason::aws("ResourceConflictException"), bench.record.at - seconds * 1000);
+    let (reason, since) = (Reason::aws("ResourceConflictException"), bench.record.at - Duration::from_secs(seconds));
     let error = PassingError { reason, since, in_use: false, remedy: Some(remedy), until: None };
     let context = CallbackContext { error: Some(error), ..CallbackContext::default() };
     TaskResult { callback_context: Some(context), ..conflict(bench, TaskOutcome::InProgress) }

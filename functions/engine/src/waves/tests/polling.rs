@@ -1,4 +1,6 @@
-use ebb_model::{CallbackContext, Code, Reason};
+use std::time::Duration;
+
+use ebb_model::{CallbackContext, Code, Instant, Reason};
 use serde_json::json;
 
 use super::{Bench, CLEAR, NAT, QUEUE, TABLE};
@@ -10,13 +12,13 @@ fn the_planner_waits_until_the_next_poll_is_due() {
     let mut bench = Bench::new(json!([["Nat", NAT], ["Queue", QUEUE]]));
     bench.plan(&[]);
     let mut results = bench.all(TaskOutcome::InProgress);
-    results[0].callback_delay_ms = Some(30_000);
-    results[1].callback_delay_ms = Some(9_000);
+    results[0].callback_delay = Some(Duration::from_secs(30));
+    results[1].callback_delay = Some(Duration::from_secs(9));
     results = results.into_iter().map(|result| result.because(Reason::aws("Busy"), "not yet")).collect();
     assert_eq!((results[0].id.as_str(), results[1].id.as_str()), ("S/Nat", "S/Queue"), "longest remaining path first");
     assert_eq!(bench.plan(&results), PlanNext::Wait);
     assert!((9..=10).contains(&bench.seconds()), "{}", bench.seconds());
-    bench.now += 10_000;
+    bench.now += Duration::from_secs(10);
     assert_eq!(bench.plan(&results), PlanNext::Wave, "the old results count once");
     assert_eq!(bench.wave(), ["Queue"]);
     let result = bench.result("Queue", TaskOutcome::Deleted);
@@ -43,7 +45,7 @@ fn no_worker_waits_for_a_delete_after_an_error() {
     let mut bench = Bench::new(json!([["Nat", NAT]]));
     bench.plan(&[]);
     let mut result = bench.result("Nat", TaskOutcome::InProgress).because(Reason::aws("ServiceInternalError"), "trying again");
-    result.callback_delay_ms = Some(20_000);
+    result.callback_delay = Some(Duration::from_secs(20));
     assert_eq!(bench.plan(&[result]), PlanNext::Wait);
     assert!((18..=22).contains(&bench.seconds()), "{}", bench.seconds());
 }
@@ -61,13 +63,13 @@ fn one_worker_waits_for_the_delete_with_the_longest_remaining_path() {
     ]);
     let mut bench = Bench::with(rows, json!({"deleteData": true, "removeProtection": true}));
     bench.plan_after_checks();
-    let waits = |bench: &Bench| bench.tasks().iter().map(|task| task.max_wait_ms).collect::<Vec<_>>();
+    let waits = |bench: &Bench| bench.tasks().iter().map(|task| task.max_wait.as_millis()).collect::<Vec<_>>();
     assert_eq!((bench.wave(), waits(&bench)), (vec!["Db".to_owned(), "Nat".to_owned(), "A".to_owned()], vec![0, 0, 0]));
     let results = ["Db", "Nat"].map(|id| bench.result(id, TaskOutcome::InProgress));
     let results = [&results[..], &[bench.result("A", TaskOutcome::Deleted)]].concat();
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!((bench.wave(), waits(&bench)), (vec!["B".to_owned()], vec![0]));
-    bench.now += 1_000;
+    bench.now += Duration::from_secs(1);
     let results = bench.all(TaskOutcome::Deleted);
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!((bench.wave(), waits(&bench)), (vec!["Db".to_owned(), "Nat".to_owned()], vec![30_000, 0]));
@@ -79,10 +81,10 @@ fn a_single_wait_lasts_two_minutes_at_most() {
     let mut bench = Bench::new(json!([["Nat", NAT]]));
     bench.plan(&[]);
     let mut result = bench.result("Nat", TaskOutcome::InProgress).because(Reason::aws("Busy"), "not yet");
-    result.callback_delay_ms = Some(3_600_000);
+    result.callback_delay = Some(Duration::from_hours(1));
     bench.plan(&[result]);
     assert_eq!(bench.seconds(), 120);
-    bench.now += 120_000;
+    bench.now += Duration::from_mins(2);
     assert_eq!(bench.plan(&[]), PlanNext::Wait, "the poll is not due yet");
     assert_eq!(bench.status("Nat"), Status::InProgress);
 }
@@ -93,14 +95,14 @@ fn a_call_with_more_work_is_repeated_at_once() {
     let mut bench = Bench::with(json!([["B", "AWS::S3::Bucket"]]), json!({"deleteData": true, "removeProtection": true}));
     bench.plan_after_checks();
     let mut result = bench.result("B", TaskOutcome::InProgress);
-    result.callback_delay_ms = Some(0);
+    result.callback_delay = Some(Duration::ZERO);
     let context = CallbackContext::from(json!({"page": 2}));
     result.callback_context = Some(context.clone());
     assert_eq!(bench.plan(&[result]), PlanNext::Wave);
     assert_eq!(bench.tasks()[0].callback_context, context);
     // An answer without a callback context keeps the one before.
     let mut result = bench.result("B", TaskOutcome::InProgress);
-    result.callback_delay_ms = Some(0);
+    result.callback_delay = Some(Duration::ZERO);
     bench.plan(&[result]);
     assert_eq!(bench.tasks()[0].callback_context, context);
 }
@@ -113,10 +115,10 @@ fn a_call_is_repeated_if_the_fence_was_closed() {
         let shut = bench.result("A", TaskOutcome::InProgress).because(Code::FenceClosed, "the lock is closed");
         assert_eq!(bench.plan(&[shut]), PlanNext::Wait);
         assert!(bench.seconds() <= 3, "nothing was begun: {}", bench.seconds());
-        bench.now += 3_000;
+        bench.now += Duration::from_secs(3);
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
     }
-    assert_eq!((bench.row("A").delete.crashes, bench.record.drain_until), (0, 0));
+    assert_eq!((bench.row("A").delete.crashes, bench.record.drain_until), (0, Instant::EPOCH));
 }
 
 #[test]
@@ -145,10 +147,10 @@ fn a_paused_run_waits_and_starts_nothing() {
 #[test]
 fn the_time_of_a_plan_never_goes_back() {
     let mut bench = Bench::new(json!([["A", QUEUE]]));
-    bench.now += 5_000;
+    bench.now += Duration::from_secs(5);
     bench.plan(&[]);
     let at = bench.record.at;
-    bench.now -= 60_000;
+    bench.now -= Duration::from_mins(1);
     let result = bench.result("A", TaskOutcome::Deleted);
     bench.plan(&[result]);
     assert_eq!((bench.record.at, bench.row("A").delete.ended_at), (at, at));
@@ -160,7 +162,7 @@ fn a_retry_does_not_come_earlier_because_of_other_polls() {
     bench.plan(&[]);
     let mut results = bench.all(TaskOutcome::InProgress);
     results[1] = results[1].clone().because(Reason::aws("Throttling"), "too fast");
-    results[1].callback_delay_ms = Some(4_000);
+    results[1].callback_delay = Some(Duration::from_secs(4));
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!(bench.wave(), ["A"]);
 }

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::{Code, Layout, RunResult, StateDoc};
 use serde_json::json;
 
@@ -67,7 +69,7 @@ fn a_preflight_check_does_not_start_the_delete() {
     let mut bench = Bench::new(rows());
     bench.plan(&[]);
     let preflights = bench.all(CLEAR);
-    bench.now += 10_000;
+    bench.now += Duration::from_secs(10);
     bench.plan(&preflights);
     let row = bench.row("Table");
     assert_eq!((row.delete.started_at, row.delete.wave), (bench.now, 2));

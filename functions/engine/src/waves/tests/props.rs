@@ -1,6 +1,7 @@
 //! Random graphs and random results: rules that every plan of every run must follow.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use ebb_model::{Code, Preflight, Reason};
 use proptest::prelude::*;
@@ -70,9 +71,12 @@ fn result(task: &crate::Task, luck: u8) -> Option<TaskResult> {
         1 => Some(new(TaskOutcome::Skipped).because(Code::MaskedAddress, "masked")),
         2 | 3 => Some(new(TaskOutcome::InProgress).because(Code::WorkerCrashed, "crash")),
         4 => None,
-        5 => Some(TaskResult { callback_delay_ms: Some(u64::from(luck) * 977), ..new(TaskOutcome::InProgress) }),
+        5 => Some(TaskResult {
+            callback_delay: Some(Duration::from_millis(u64::from(luck) * 977)),
+            ..new(TaskOutcome::InProgress)
+        }),
         6 => Some(TaskResult {
-            callback_delay_ms: Some(0),
+            callback_delay: Some(Duration::ZERO),
             callback_context: Some(json!(luck).into()),
             ..new(TaskOutcome::InProgress)
         }),
@@ -181,7 +185,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
                 settled.stay.held_if_retained.clone_from(&row.stay.held_if_retained);
             }
             prop_assert!(!old.status.is_settled() || *row == settled, "{id} was settled");
-            prop_assert!(row.status != Status::Deleted || row.delete.ended_at > 0);
+            prop_assert!(row.status != Status::Deleted || row.delete.ended_at.is_set());
         }
         let tasks = bench.tasks();
         prop_assert!(tasks.len() <= MAX_TASKS);
@@ -189,7 +193,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
         for task in &tasks {
             let n = bench.graph.node(&task.id);
             prop_assert!(!bench.graph.nodes()[n].row.is_nested_stack(), "no worker gets a nested stack");
-            prop_assert!(task.step == bench.record.step && task.started_at > 0);
+            prop_assert!(task.step == bench.record.step && task.started_at.is_set());
             // Everything that needs the resource must be settled and must not block it.
             prop_assert!(task.is_preflight() || is_free(&bench, n), "{}", task.id);
         }
@@ -208,14 +212,14 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
                     let result = result(task, luck.next().unwrap_or(255));
                     let doubt = result.as_ref().is_none_or(|r| r.retry > 0 || r.reason == Some(Code::WorkerCrashed.into()));
                     if doubt && !task.is_preflight() {
-                        last_doubt = Some(bench.now + 900);
+                        last_doubt = Some(bench.now + Duration::from_millis(900));
                     }
                     results.extend(result);
                 }
                 sent.extend(results.iter().cloned());
-                bench.now += 900;
+                bench.now += Duration::from_millis(900);
             }
-            PlanNext::Wait => bench.now += bench.record.answer.seconds * 1000,
+            PlanNext::Wait => bench.now += Duration::from_secs(bench.record.answer.seconds),
             PlanNext::Again => bench.segment += 1,
             PlanNext::Stop => prop_assert!(false, "a plan never stops a run"),
             PlanNext::Finish => break,
@@ -224,7 +228,7 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
 
     // At the end no call is running, and everything is settled.
     if let Some(doubt) = last_doubt {
-        prop_assert!(bench.now >= doubt + DRAIN.as_millis() as u64, "{} {doubt}", bench.now);
+        prop_assert!(bench.now >= doubt + DRAIN, "{:?} {doubt:?}", bench.now);
     }
     if bench.record.run_error.is_some() {
         prop_assert!(bench.record.resources.values().all(|row| row.status != Status::Deleted));

@@ -1,4 +1,6 @@
 //! Deletion protection that a run has switched off is switched on again if the resource stays.
+use std::time::Duration;
+
 use ebb_model::provider::progress::{PassingError, Protection};
 use ebb_model::{CallbackContext, Code, Reason, RunResult};
 use serde_json::json;
@@ -33,10 +35,10 @@ fn a_protection_is_switched_on_again_after_a_timeout() {
     for (requested_at, switched_on) in [(None, true), (Some(T), false)] {
         let mut bench = Bench::with(json!([["Table", TABLE]]), json!({"deleteData": true, "removeProtection": true}));
         bench.plan_after_checks();
-        bench.now += 31 * 60_000;
+        bench.now += Duration::from_mins(31);
         let context = CallbackContext { requested_at, ..removed.clone() };
         let result = bench.result("Table", TaskOutcome::InProgress).because(Reason::aws("Busy"), "wait");
-        bench.plan(&[TaskResult { callback_context: Some(context), callback_delay_ms: Some(0), ..result }]);
+        bench.plan(&[TaskResult { callback_context: Some(context), callback_delay: Some(Duration::ZERO), ..result }]);
         assert_eq!(bench.status("Table") == Status::Failed, !switched_on, "AWS is deleting the table already");
         if !switched_on {
             continue;
@@ -50,9 +52,9 @@ fn a_protection_is_switched_on_again_after_a_timeout() {
         );
         // That call has a time limit, too.
         let result = bench.result("Table", TaskOutcome::InProgress);
-        bench.plan(&[TaskResult { callback_delay_ms: Some(0), ..result }]);
+        bench.plan(&[TaskResult { callback_delay: Some(Duration::ZERO), ..result }]);
         assert_eq!(bench.status("Table"), Status::InFlight);
-        bench.now += 5 * 60_000;
+        bench.now += Duration::from_mins(5);
         let result = bench.result("Table", TaskOutcome::InProgress);
         bench.plan(&[result]);
         assert_eq!((bench.status("Table"), bench.code("Table")), (Status::Failed, Some("ResourceTimeout")));

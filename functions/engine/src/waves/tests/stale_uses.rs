@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::{Code, Preflight, Reason, RunResult};
 use serde_json::{Value, json};
 
@@ -21,7 +23,7 @@ fn in_second_check(resource_type: &str) -> Bench {
     let mut bench = in_first_check(resource_type, json!({}));
     let results = [used(&bench), bench.result("Table", CLEAR)];
     assert_eq!((bench.plan(&results), bench.seconds()), (PlanNext::Wait, 10), "{resource_type}");
-    bench.now += 10_000;
+    bench.now += Duration::from_secs(10);
     bench.plan(&[]);
     assert_eq!((bench.wave(), bench.tasks()[0].mode.clone()), (vec!["Used".to_owned()], TaskMode::Check));
     bench
@@ -43,7 +45,7 @@ fn a_use_that_aws_lists_twice_refuses_also_with_a_fault_in_between() {
         if has_fault {
             let unknown = Preflight::Unknown { reason: Reason::aws("ServiceFailure"), message: "no".into() };
             assert_eq!(bench.plan(&bench.all(TaskOutcome::Checked(unknown))), PlanNext::Wait);
-            bench.now += bench.seconds() * 1000;
+            bench.now += Duration::from_secs(bench.seconds());
             bench.plan(&[]);
         }
         let result = used(&bench);

@@ -1,3 +1,5 @@
+use std::time::Duration;
+
 use ebb_model::provider::progress::PassingError;
 use ebb_model::{CallbackContext, Code, Reason};
 use serde_json::json;
@@ -12,25 +14,25 @@ fn a_throttled_delete_times_out_only_after_its_first_accepted_call() {
     let mut bench = Bench::new(json!([["Api", API]]));
     bench.plan_after_checks();
     let throttled = |bench: &Bench| TaskResult {
-        callback_delay_ms: Some(30_000),
+        callback_delay: Some(Duration::from_secs(30)),
         ..bench.result("Api", TaskOutcome::InProgress).because(Reason::aws("TooManyRequestsException"), "slow down")
     };
     for _ in 0..60 {
         let result = throttled(&bench);
         assert_eq!(bench.plan(&[result]), PlanNext::Wait);
         let delay = bench.row("Api").delete.next_poll_at - bench.now;
-        assert!((30_000..=240_000).contains(&delay), "{delay}");
+        assert!((30_000..=240_000).contains(&delay.as_millis()), "{delay:?}");
         bench.now += delay;
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
     }
-    assert!(bench.now > T + 3_600_000);
+    assert!(bench.now > T + Duration::from_hours(1));
     for minutes in [0, 29] {
-        bench.now += minutes * 60_000;
+        bench.now += Duration::from_mins(minutes);
         let busy = bench.result("Api", TaskOutcome::InProgress).because(Reason::aws("ConflictException"), "busy");
-        bench.plan(&[TaskResult { callback_delay_ms: Some(0), ..busy }]);
+        bench.plan(&[TaskResult { callback_delay: Some(Duration::ZERO), ..busy }]);
         assert_eq!(bench.status("Api"), Status::InFlight, "{minutes}");
     }
-    bench.now += 60_000;
+    bench.now += Duration::from_mins(1);
     let result = throttled(&bench);
     bench.plan(&[result]);
     assert_eq!(bench.code("Api"), Some("ResourceTimeout"), "the timeout counts from the first accepted call");
@@ -41,7 +43,7 @@ fn a_delete_that_aws_never_accepts_ends_after_half_a_day() {
     let mut bench = Bench::new(json!([["Api", API]]));
     bench.plan_after_checks();
     for (hours, status) in [(12, Status::InProgress), (1, Status::Failed)] {
-        bench.now += hours * 3_600_000;
+        bench.now += Duration::from_hours(hours);
         bench.plan(&[]);
         let throttled =
             bench.result("Api", TaskOutcome::InProgress).because(Reason::aws("TooManyRequestsException"), "slow down");
@@ -62,14 +64,14 @@ fn a_delete_that_times_out_reports_its_last_error() {
         let mut results = Vec::new();
         if bench.record.answer.next == PlanNext::Wave {
             let refused = bench.result("A", TaskOutcome::InProgress).because(Reason::aws("DependencyViolation"), "in use");
-            results.push(crate::TaskResult { callback_delay_ms: Some(10_000), ..refused });
+            results.push(crate::TaskResult { callback_delay: Some(Duration::from_secs(10)), ..refused });
         } else {
-            bench.now += bench.seconds() * 1000;
+            bench.now += Duration::from_secs(bench.seconds());
         }
-        assert!(bench.now < started + 31 * 60_000);
+        assert!(bench.now < started + Duration::from_mins(31));
         bench.plan(&results);
     }
-    assert!(bench.now >= started + 30 * 60_000);
+    assert!(bench.now >= started + Duration::from_mins(30));
     assert_eq!(bench.code("A"), Some("ResourceTimeout"));
     assert_eq!(bench.message("A"), "not deleted after 30 min; last: DependencyViolation: in use");
     assert_eq!(bench.status("B"), Status::Blocked);
@@ -91,7 +93,7 @@ fn a_timeout_names_the_retained_resource_that_needs_this_one() {
         bench.record.resources.get_mut("S/Subnet").unwrap().status = status;
         bench.plan(&[]);
         assert_eq!((bench.plan(&bench.all(super::CLEAR)), bench.wave()), (PlanNext::Wave, vec!["Vpc".to_owned()]));
-        bench.now += 31 * 60_000;
+        bench.now += Duration::from_mins(31);
         let (reason, context) = refused_by(Reason::aws("DependencyViolation"), true);
         let result = bench.result("Vpc", TaskOutcome::InProgress).because(reason, "in use");
         assert_eq!(bench.plan(&[TaskResult { callback_context: Some(context), ..result }]), PlanNext::Finish);
@@ -115,7 +117,7 @@ fn a_timeout_names_a_retained_resource_only_if_the_last_error_was_in_use() {
         bench.record.resources.get_mut("S/Kept").unwrap().status = Status::Retained;
         bench.plan(&[]);
         assert_eq!((bench.plan(&bench.all(super::CLEAR)), bench.wave()), (PlanNext::Wave, vec!["Vpc".to_owned()]));
-        bench.now += 31 * 60_000;
+        bench.now += Duration::from_mins(31);
         let result = bench.result("Vpc", TaskOutcome::InProgress).because(last.0.clone(), "why");
         bench.plan(&[TaskResult { callback_context: Some(last.1), ..result }]);
         assert_eq!((bench.status("Vpc"), bench.code("Vpc")), (Status::Failed, Some(code)), "{}", last.0);
@@ -128,10 +130,10 @@ fn a_custom_resource_times_out_after_four_hours() {
     let mut bench = Bench::new(json!([["C", "Custom::Thing", null, {"ServiceToken": TOKEN}]]));
     bench.plan(&[]);
     let result = bench.result("C", TaskOutcome::InProgress);
-    bench.now += 239 * 60_000;
+    bench.now += Duration::from_mins(239);
     assert_eq!(bench.plan(&[result]), PlanNext::Wait);
     assert_eq!((bench.status("C"), bench.seconds()), (Status::InProgress, 60));
-    bench.now += 60_000;
+    bench.now += Duration::from_mins(1);
     assert_eq!(bench.plan(&[]), PlanNext::Wave);
     let result = bench.result("C", TaskOutcome::InProgress);
     bench.plan(&[result]);
@@ -151,14 +153,14 @@ fn a_resource_is_polled_again_before_it_can_time_out() {
         let result = bench.result("A", TaskOutcome::InProgress);
         bench.paused = true;
         assert_eq!(bench.plan(&[result]), PlanNext::Wait);
-        bench.now += 3_600_000;
+        bench.now += Duration::from_hours(1);
         assert_eq!((bench.plan(&[]), bench.status("A")), (PlanNext::Wait, Status::InProgress));
         bench.paused = false;
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         for _ in 0..crashes {
             let result = crashed(&bench, "A");
             assert_eq!((bench.plan(&[result]), bench.status("A")), (PlanNext::Wait, Status::InProgress));
-            bench.now += 400_000;
+            bench.now += Duration::from_secs(400);
             assert_eq!(bench.plan(&[]), PlanNext::Wave);
         }
         let result = bench.result("A", outcome.clone());
@@ -175,8 +177,8 @@ fn the_request_sets_the_timeout() {
         let mut bench = Bench::with(json!([["A", QUEUE]]), json!({"resourceTimeout": value}));
         bench.plan(&[]);
         for (after, status) in [(0, Status::InFlight), (timeout - 1, Status::InFlight), (timeout, Status::Failed)] {
-            bench.now = T + after;
-            let busy = TaskResult { callback_delay_ms: Some(0), ..bench.result("A", TaskOutcome::InProgress) };
+            bench.now = T + Duration::from_millis(after);
+            let busy = TaskResult { callback_delay: Some(Duration::ZERO), ..bench.result("A", TaskOutcome::InProgress) };
             bench.plan(&[busy]);
             assert_eq!(bench.status("A"), status, "{value} after {after}");
         }
@@ -191,7 +193,7 @@ fn a_wait_for_blockers_does_not_count_for_the_timeout() {
         let mut bench = Bench::new(json!([["Subnet", "AWS::EC2::Subnet"]]));
         bench.plan(&[]);
         bench.plan(&bench.all(super::CLEAR));
-        bench.now += minutes * 60_000;
+        bench.now += Duration::from_mins(minutes);
         let blockers = Some(ebb_model::provider::blockers::Cleared { removed: None, waited });
         let callback_context = Some(CallbackContext { blockers, ..CallbackContext::default() });
         bench.plan(&[TaskResult { callback_context, ..bench.result("Subnet", TaskOutcome::InProgress) }]);
@@ -213,11 +215,11 @@ fn only_a_timeout_for_its_type_shortens_the_wait_for_the_replicas_of_a_function(
         bench.plan_after_checks();
         let error = PassingError { in_use, reason: Reason::aws("Refused"), since: T, remedy: None, until: None };
         for (after, status) in [(minutes - 1, Status::InFlight), (minutes, Status::Failed)] {
-            bench.now = T + after * 60_000;
+            bench.now = T + Duration::from_mins(after);
             let callback_context = Some(CallbackContext { error: Some(error.clone()), ..CallbackContext::default() });
             bench.plan(&[TaskResult {
                 callback_context,
-                callback_delay_ms: Some(0),
+                callback_delay: Some(Duration::ZERO),
                 ..bench.result("A", TaskOutcome::InProgress)
             }]);
             assert_eq!(bench.status("A"), status, "{resource_type} with {value} after {after} minutes");

@@ -1,6 +1,8 @@
 //! Which workers wait for their deletes.
 
-use ebb_model::Millis;
+use std::time::Duration;
+
+use ebb_model::time::millis;
 use serde_json::{Value, json};
 
 use super::{Bench, QUEUE, TOKEN};
@@ -12,8 +14,8 @@ fn first_wave(rows: Value) -> Bench {
     bench
 }
 
-fn waits(bench: &Bench) -> Vec<Millis> {
-    bench.tasks().iter().map(|task| task.max_wait_ms).collect()
+fn waits(bench: &Bench) -> Vec<u64> {
+    bench.tasks().iter().map(|task| millis(task.max_wait)).collect()
 }
 
 #[test]
@@ -50,7 +52,7 @@ fn no_worker_delays_the_record_of_a_final_snapshot_or_a_request_token() {
 fn in_a_short_run_a_worker_does_not_delay_the_polls_of_other_deletes() {
     let mut bench = first_wave(json!([["A", QUEUE, null, {}, ["X"]], ["B", QUEUE, null, {}, ["Y"]], ["X", QUEUE], ["Y", QUEUE]]));
     for (later, expected) in [(0, 1_000), (30_000, 30_000)] {
-        bench.now += later;
+        bench.now += Duration::from_millis(later);
         bench.plan(&bench.all(TaskOutcome::InProgress));
         assert_eq!(waits(&bench)[0], expected);
     }

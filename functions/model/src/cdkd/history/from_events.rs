@@ -6,13 +6,13 @@ use super::runs::Line;
 use super::{CLOCKS_DIFFER, History, LastSeen, Name, PastRun, Period, Place, StateNow, Unrecorded, is_in_aws};
 use crate::cdkd::state::bare_row;
 use crate::id::nesting;
-use crate::{Millis, ProvisionedBy, Row};
+use crate::{Instant, ProvisionedBy, Row};
 
 /// An event after which a logical ID no longer means the resource that it meant before. The event does not name that resource.
 pub(super) struct Ending {
     place: Place,
     how: LastSeen,
-    at: Millis,
+    at: Instant,
     /// What the last event before it has named there. `None` if cdkd has deleted that event.
     before: Option<Name>,
     /// Whether a deployment has rolled back a create of its own. With `cdkd rollback`, a person can choose what stays.
@@ -111,7 +111,7 @@ impl History {
         }
         // Today's cdkd also names what a rollback has retained.
         let is_sign_of_life = line.operation != "DELETE" && line.event_type != "ROLLBACK_RESOURCE_SUCCEEDED";
-        if is_sign_of_life || seen.seen_at == 0 {
+        if is_sign_of_life || !seen.seen_at.is_set() {
             seen.stack.clone_from(&line.stack_name);
             seen.row = line.row();
             seen.seen_at = line.at();

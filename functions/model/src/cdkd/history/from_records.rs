@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use super::{CLOCKS_DIFFER, History, LastSeen, RecordAt, Unrecorded};
 use crate::cdkd::kms::{alias_and_key, key_id, key_texts};
 use crate::cdkd::state::Journal;
-use crate::{Millis, Policy, Row, StateDoc};
+use crate::{Instant, Policy, Row, StateDoc};
 
 #[derive(Clone, Debug)]
 pub struct OldVersion {
     pub id: String,
-    pub at: Millis,
+    pub at: Instant,
     /// The time of the next version that Ebb reads, of the next delete marker, or of today's state.
-    pub next_at: Millis,
+    pub next_at: Instant,
     /// Whether no unread version lies before `next_at`. Then this one has the last record of what is missing there.
     pub is_last: bool,
 }
@@ -118,7 +118,7 @@ impl History {
     }
 
     /// Forgets an earlier create of this logical ID that has no closing event, because the record names what it has made.
-    fn end_begun(&mut self, stack: &str, row: &Row, recorded_at: Millis) {
+    fn end_begun(&mut self, stack: &str, row: &Row, recorded_at: Instant) {
         self.begun
             .retain(|_, begun| begun.stack != stack || begun.row.logical_id != row.logical_id || begun.seen_at > recorded_at);
     }
@@ -126,7 +126,7 @@ impl History {
 
 impl Unrecorded {
     /// Makes `row` the candidate's record, and notes where that is stored and that the resource was in a state at the time `at`.
-    fn take_record(&mut self, stack: &str, row: &Row, record_at: RecordAt, at: Millis) {
+    fn take_record(&mut self, stack: &str, row: &Row, record_at: RecordAt, at: Instant) {
         stack.clone_into(&mut self.stack);
         self.row = row.clone();
         self.record_at = Some(record_at);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Unrecorded;
-use crate::{Millis, Row};
+use crate::{Instant, Row};
 
 /// The names of the log groups that a resource is, retains or writes to.
 pub(crate) type LogGroupsOf = fn(&Row) -> Vec<String>;
@@ -31,7 +31,7 @@ impl LogRows {
     }
 
     /// Stores an old record if it tells of a log group that today's records do not.
-    pub(super) fn add(&mut self, stack: &str, row: &Row, seen_at: Millis) {
+    pub(super) fn add(&mut self, stack: &str, row: &Row, seen_at: Instant) {
         let groups = self.groups(row);
         if groups.iter().any(|name| !self.recorded.contains(name)) {
             let seen = Unrecorded { seen_at, is_only_for_logs: true, ..Unrecorded::new(stack, row.clone()) };

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{CLOCKS_DIFFER, Name, PastRun, Place};
 use crate::request::MadeWithin;
-use crate::{Millis, Row, root_of};
+use crate::{Instant, Row, root_of};
 
 /// cdkd deletes the events of all runs but the last so many.
 const STORED_RUNS: usize = 20;
@@ -27,24 +27,24 @@ const STORED_RUNS: usize = 20;
 #[serde(rename_all = "camelCase")]
 pub struct Made {
     /// The deployment began at this time. It is 0 if its events are deleted.
-    pub after: Millis,
+    pub after: Instant,
     /// The deployment had ended by this time.
-    pub before: Millis,
+    pub before: Instant,
     /// Says whether an event shows the create. Otherwise only AWS's date of the resource can prove it.
     pub is_create_seen: bool,
     /// Says when the stack's last deployment began, which may have given the resource another use.
-    pub last_deployed_at: Millis,
+    pub last_deployed_at: Instant,
 }
 
 impl Made {
     /// Says whether the deployments fit these dates. AWS's date must still [agree](Made::agrees_with).
     pub fn fits(self, within: MadeWithin) -> bool {
-        let began_at = if self.after > 0 { self.after } else { self.before };
+        let began_at = if self.after.is_set() { self.after } else { self.before };
         within.contains(began_at) && within.contains(self.last_deployed_at)
     }
 
     /// Says whether the date that AWS gives for the resource, if any, completes the proof.
-    pub fn agrees_with(self, created_at: Option<Millis>, within: MadeWithin) -> bool {
+    pub fn agrees_with(self, created_at: Option<Instant>, within: MadeWithin) -> bool {
         let Some(at) = created_at else { return self.is_create_seen };
         // After a create, a later date is no objection here. The check for a resource that was created again judges it.
         let is_in_deployment = at + CLOCKS_DIFFER >= self.after && (self.is_create_seen || at <= self.before);
@@ -93,14 +93,14 @@ impl Creates {
         if runs.len() >= STORED_RUNS {
             creates.stack = last.lines.first().map(|line| root_of(&line.stack_name).to_lowercase()).unwrap_or_default();
             let before = runs[0].first_event_at();
-            creates.before_events = Some(Made { after: 0, before, is_create_seen: false, last_deployed_at });
+            creates.before_events = Some(Made { after: Instant::EPOCH, before, is_create_seen: false, last_deployed_at });
         }
         creates.has_all_events = creates.before_events.is_none();
         let mut current = BTreeMap::new();
         let mut is_before_any_state = creates.before_events.is_none();
         for run in runs {
             is_before_any_state &= !run.has_ended();
-            if run.is_deployment() && run.written_at > 0 {
+            if run.is_deployment() && run.written_at.is_set() {
                 let made = Made { after: run.first_event_at(), before: run.written_at, is_create_seen: true, last_deployed_at };
                 creates.add_deployment(run, Create { made, is_cancelled: !run.has_ended(), is_before_any_state }, &mut current);
             }
@@ -165,29 +165,41 @@ impl Creates {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
     use crate::cdkd::state::bare_row;
 
-    const WITHIN: MadeWithin = MadeWithin { from: 100_000, until: 900_000 };
+    const WITHIN: MadeWithin = MadeWithin { from: Instant::from_millis(100_000), until: Instant::from_millis(900_000) };
 
     #[test]
     fn without_the_event_of_a_create_only_a_date_of_aws_within_the_deployment_is_a_proof() {
-        let created = Made { after: 200_000, before: 300_000, is_create_seen: true, last_deployed_at: 400_000 };
+        let created = Made {
+            after: Instant::from_millis(200_000),
+            before: Instant::from_millis(300_000),
+            is_create_seen: true,
+            last_deployed_at: Instant::from_millis(400_000),
+        };
         let replaced = Made { is_create_seen: false, ..created };
-        let forgotten = Made { after: 0, ..replaced };
+        let forgotten = Made { after: Instant::EPOCH, ..replaced };
         for (made, expected) in [
             (created, [true, false, false, true, true]),
             (replaced, [false, false, false, true, false]),
             (forgotten, [false, false, true, true, false]),
         ] {
             let dates = [None, Some(99_999), Some(150_000), Some(250_000), Some(350_000)];
-            assert_eq!(dates.map(|at| made.agrees_with(at, WITHIN)), expected, "{made:?}");
+            assert_eq!(dates.map(|at| made.agrees_with(at.map(Instant::from_millis), WITHIN)), expected, "{made:?}");
         }
     }
 
     #[test]
     fn after_cdkd_has_deleted_events_only_a_resource_with_the_name_of_its_stack_can_be_proven() {
-        let forgotten = Made { after: 0, before: 300_000, is_create_seen: false, last_deployed_at: 400_000 };
+        let forgotten = Made {
+            after: Instant::EPOCH,
+            before: Instant::from_millis(300_000),
+            is_create_seen: false,
+            last_deployed_at: Instant::from_millis(400_000),
+        };
         let creates = Creates { before_events: Some(forgotten), stack: "shop-pr-4".to_owned(), ..Creates::default() };
         let table = |name: &str| Row { physical_id: Some(name.to_owned()), ..bare_row("Orders", "AWS::DynamoDB::Table", "") };
         let found =
@@ -197,10 +209,14 @@ mod tests {
 
     #[test]
     fn a_resource_of_two_lives_fits_only_if_both_do() {
-        let life = |at| Some(Made { after: at, before: at + 1, is_create_seen: true, last_deployed_at: at });
+        let life =
+            |at| Some(Made { after: at, before: at + Duration::from_millis(1), is_create_seen: true, last_deployed_at: at });
         let fits = |earlier, later| Made::merged(earlier, later).is_some_and(|made| made.fits(WITHIN));
-        assert!(fits(life(200_000), life(300_000)));
-        assert!(!fits(life(50_000), life(300_000)) && !fits(life(200_000), life(950_000)));
-        assert!(!fits(None, life(300_000)) && !fits(life(200_000), None));
+        assert!(fits(life(Instant::from_millis(200_000)), life(Instant::from_millis(300_000))));
+        assert!(
+            !fits(life(Instant::from_millis(50_000)), life(Instant::from_millis(300_000)))
+                && !fits(life(Instant::from_millis(200_000)), life(Instant::from_millis(950_000)))
+        );
+        assert!(!fits(None, life(Instant::from_millis(300_000))) && !fits(life(Instant::from_millis(200_000)), None));
     }
 }

@@ -27,6 +27,7 @@ mod tried_creates;
 mod written_keys;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use earlier_keys::Aliases;
 pub use earlier_keys::{AliasTarget, EarlierKeys};
@@ -47,10 +48,10 @@ pub use written_keys::BUCKET;
 
 use crate::cdkd::id_case::folded;
 use crate::cdkd::identity::{Identity, identities};
-use crate::{Millis, Row, StateDoc};
+use crate::{Instant, Row, StateDoc};
 
 /// cdkd dates its events, and S3 the versions. Within this time, their order is unknown.
-const CLOCKS_DIFFER: Millis = 5_000;
+const CLOCKS_DIFFER: Duration = Duration::from_secs(5);
 
 /// Where the whole record of a candidate is. A record can hold secrets, so a run remembers only its place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,9 +84,9 @@ pub struct Unrecorded {
     pub written_keys: BTreeSet<String>,
     pub last_seen: LastSeen,
     /// The time of the last event or record that has it.
-    pub seen_at: Millis,
+    pub seen_at: Instant,
     /// It had left the state by this time. 0 if that is unknown.
-    pub left_at: Millis,
+    pub left_at: Instant,
     /// Whether its record has a policy that retains it.
     pub is_retained: bool,
     /// Whether events and versions agree that a deployment has removed or replaced this very resource.
@@ -118,8 +119,8 @@ impl Unrecorded {
             keys: BTreeSet::new(),
             written_keys: BTreeSet::new(),
             last_seen: LastSeen::InState,
-            seen_at: 0,
-            left_at: 0,
+            seen_at: Instant::EPOCH,
+            left_at: Instant::EPOCH,
             is_retained: false,
             is_removal_proven: false,
             rolled_back_in: None,

@@ -1,16 +1,18 @@
 //! A *push* is one `cdkd deploy` of a stack, whatever it has changed and however it has ended. cdkd writes a file of events for each,
 //! but a state only if something has changed: <https://github.com/go-to-k/cdkd/blob/000adca1/src/state/deployment-events-store.ts>
 
+use std::time::Duration;
+
 use super::PastRun;
-use crate::{Millis, RunError};
+use crate::{Instant, RunError};
 
 /// The name of a file of events has the time of the computer that ran cdkd. S3 refuses a request whose time is further off than this.
-pub const MOST_SKEW: Millis = 15 * 60_000;
+pub const MOST_SKEW: Duration = Duration::from_mins(15);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Push {
     pub stack: String,
-    pub started_at: Millis,
+    pub started_at: Instant,
     pub end: PushEnd,
 }
 
@@ -27,7 +29,7 @@ impl PushEnd {
     /// Reads how a push has ended from its file of events.
     /// `None` if the events are those of another command, or are too damaged to name theirs.
     pub fn in_events(body: &[u8]) -> Option<PushEnd> {
-        let run = PastRun::parse("", 0, body);
+        let run = PastRun::parse("", Instant::EPOCH, body);
         let end = if run.has_succeeded() { PushEnd::Succeeded } else { PushEnd::Unfinished };
         run.is_deployment().then_some(end)
     }

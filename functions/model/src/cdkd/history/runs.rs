@@ -1,16 +1,18 @@
 //! One run of cdkd or Ebb, as its file of events tells it. The events are in
 //! <https://github.com/go-to-k/cdkd/blob/00811d75/src/types/deployment-events.ts>
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::CLOCKS_DIFFER;
-use crate::{Millis, StackKey, json};
+use crate::{Instant, StackKey, json};
 
 /// `cdkd rollback` deletes an empty state just after it has written its last event.
-const AFTER_LAST_EVENT: Millis = 60_000;
+const AFTER_LAST_EVENT: Duration = Duration::from_mins(1);
 /// S3 dates an object in whole seconds.
-const S3_ROUNDING: Millis = 1_000;
+const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -31,8 +33,8 @@ pub(super) struct Line {
 
 impl Line {
     /// Returns the time of the event, or 0 if it has none.
-    pub(super) fn at(&self) -> Millis {
-        self.timestamp.parse().ok().and_then(crate::text::millis).unwrap_or(0)
+    pub(super) fn at(&self) -> Instant {
+        self.timestamp.parse().ok().and_then(Instant::from_timestamp).unwrap_or_default()
     }
 }
 
@@ -40,14 +42,14 @@ impl Line {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 pub struct Period {
-    from: Millis,
-    to: Millis,
+    from: Instant,
+    to: Instant,
 }
 
 impl Period {
     /// Says whether `time`, by a clock of AWS, lies in the period, give or take five seconds. `false` if its start is unknown.
-    pub fn has(self, time: Millis) -> bool {
-        self.from > 0 && self.from <= time + CLOCKS_DIFFER && time <= self.to + CLOCKS_DIFFER
+    pub fn has(self, time: Instant) -> bool {
+        self.from.is_set() && self.from <= time + CLOCKS_DIFFER && time <= self.to + CLOCKS_DIFFER
     }
 }
 
@@ -55,13 +57,13 @@ impl Period {
 pub struct PastRun {
     pub id: String,
     /// When its file was last written, by the clock of S3.
-    pub written_at: Millis,
+    pub written_at: Instant,
     pub(super) lines: Vec<Line>,
 }
 
 impl PastRun {
     /// Reads a run from its file of events. Like `cdkd events`, it skips a line that it cannot read.
-    pub fn parse(id: &str, written_at: Millis, body: &[u8]) -> PastRun {
+    pub fn parse(id: &str, written_at: Instant, body: &[u8]) -> PastRun {
         let lines = body.split(|&byte| byte == b'\n').filter_map(|line| serde_json::from_slice(line).ok()).collect();
         PastRun { id: id.to_owned(), written_at, lines }
     }
@@ -75,7 +77,7 @@ impl PastRun {
     }
 
     pub(super) fn period(&self) -> Period {
-        Period { from: self.lines.first().map_or(0, Line::at), to: self.last_event_at() }
+        Period { from: self.lines.first().map_or(Instant::EPOCH, Line::at), to: self.last_event_at() }
     }
 
     /// Whether it is a teardown, which also has a run record.
@@ -94,9 +96,9 @@ impl PastRun {
 
     /// Whether it is a deployment that has ended in success since a state was `written_at`, by the clock of S3. cdkd writes its
     /// last event after its last state. Within one of S3's whole seconds, the state's own `last_modified` tells the order.
-    pub fn has_deployed_since(&self, written_at: Millis, last_modified: Option<Millis>) -> bool {
+    pub fn has_deployed_since(&self, written_at: Instant, last_modified: Option<Instant>) -> bool {
         let is_later_in_that_second = self.written_at == written_at && last_modified.is_some_and(|at| at <= self.last_event_at());
-        let is_later = written_at > 0 && (self.written_at > written_at || is_later_in_that_second);
+        let is_later = written_at.is_set() && (self.written_at > written_at || is_later_in_that_second);
         is_later && self.is_deployment() && self.has_succeeded()
     }
 
@@ -111,25 +113,25 @@ impl PastRun {
     }
 
     /// Whether it may have deleted the state at this time, because its rollback has left that empty.
-    pub fn may_have_rolled_back_at(&self, time: Millis) -> bool {
+    pub fn may_have_rolled_back_at(&self, time: Instant) -> bool {
         let is_rollback = self.lines.iter().any(|line| line.command == "rollback" || line.event_type == "ROLLBACK_STARTED");
         is_rollback && (self.began_at()..=self.written_at + AFTER_LAST_EVENT).contains(&time)
     }
 
     /// Estimates when the run began by the clock of S3: the time of its file, minus the span of its events and S3's rounding.
-    pub fn began_at(&self) -> Millis {
-        self.first_event_at().saturating_sub(S3_ROUNDING)
+    pub fn began_at(&self) -> Instant {
+        self.first_event_at() - S3_ROUNDING
     }
 
     /// Returns the time of its first event by the clock of S3, without a margin.
-    pub(super) fn first_event_at(&self) -> Millis {
-        let duration = self.last_event_at().saturating_sub(self.lines.first().map_or(0, Line::at));
-        self.written_at.saturating_sub(duration)
+    pub(super) fn first_event_at(&self) -> Instant {
+        let duration = self.last_event_at() - self.lines.first().map_or_default(Line::at);
+        self.written_at - duration
     }
 
     /// Returns the time of its last event by the clock of the computer that ran it, or 0 if that is unknown.
-    pub fn last_event_at(&self) -> Millis {
-        self.lines.last().map_or(0, Line::at)
+    pub fn last_event_at(&self) -> Instant {
+        self.lines.last().map_or(Instant::EPOCH, Line::at)
     }
 }
 
@@ -200,8 +202,12 @@ mod tests {
         ] {
             let start = json!({"eventType": "RUN_STARTED", "command": command});
             let end = json!({"eventType": "RUN_FINISHED", "result": "SUCCEEDED", "timestamp": "1970-01-01T00:00:05.500Z"});
-            let run = PastRun::parse("", 5_000, format!("{start}\n{end}").as_bytes());
-            assert_eq!(run.has_deployed_since(written_at, last_modified), expected, "{command} {written_at} {last_modified:?}");
+            let run = PastRun::parse("", Instant::from_millis(5_000), format!("{start}\n{end}").as_bytes());
+            assert_eq!(
+                run.has_deployed_since(Instant::from_millis(written_at), last_modified.map(Instant::from_millis)),
+                expected,
+                "{command} {written_at} {last_modified:?}"
+            );
         }
     }
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::PastRun;
 use super::runs::Line;
-use crate::{Millis, text};
+use crate::{Instant, text};
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,7 +17,7 @@ pub struct TriedCreate {
     pub resource_type: String,
     /// `None` if the create itself has failed.
     pub physical_id: Option<String>,
-    pub at: Millis,
+    pub at: Instant,
 }
 
 impl PastRun {

@@ -5,7 +5,7 @@ use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
 use crate::json::indent;
-use crate::{Millis, StackKey, text};
+use crate::{Instant, StackKey, text};
 
 const INDEX_VERSION: f64 = 1.0;
 
@@ -13,7 +13,7 @@ const INDEX_VERSION: f64 = 1.0;
 type Members = IndexMap<String, Box<RawValue>>;
 
 /// The index without the stack's entries; `None` if it has none. An error says why Ebb must not change the index.
-pub fn without_stack(body: &[u8], key: &StackKey, now: Millis) -> Result<Option<Vec<u8>>, String> {
+pub fn without_stack(body: &[u8], key: &StackKey, now: Instant) -> Result<Option<Vec<u8>>, String> {
     // The text of a syntax error contains a position, never a value.
     let mut index: Members = serde_json::from_slice(body)
         .map_err(|error| if error.is_data() { "it is not an object".to_owned() } else { format!("it is not JSON ({error})") })?;

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::{Millis, json};
+use crate::{Instant, json};
 
 /// The entry's `base` has the type after one of these. The second is for types whose create takes over an existing resource.
 const BY_NAME: [&str; 2] = ["create-by-name:", "adopt-by-name:"];
@@ -19,7 +19,7 @@ pub struct SentCreate {
     pub name: Option<String>,
     /// The ID that AWS has answered, if cdkd could still note it.
     pub created_id: Option<String>,
-    pub at: Millis,
+    pub at: Instant,
 }
 
 /// Returns the creates in the body of a ledger. Like cdkd, it passes over what it cannot read.
@@ -46,6 +46,6 @@ fn sent_create(logical_id: &str, entry: &Value) -> Option<SentCreate> {
         resource_type: resource_type.to_owned(),
         name,
         created_id: entry["createdId"].as_str().map(str::to_owned),
-        at: entry["firstSentAt"].as_u64()?,
+        at: Instant::from_json(&entry["firstSentAt"])?,
     })
 }

@@ -62,7 +62,7 @@ pub use version::{NewerSchema, Schemas, is_read_only};
 use crate::cause::refusal::Choice;
 use crate::id::nesting;
 use crate::json::members::Members;
-use crate::{Refusal, RequestOption, Result, RunResult, text};
+use crate::{Instant, Refusal, RequestOption, Result, RunResult, text};
 
 const GIVEN_UP: &str = "ebbGivenUp";
 /// A member of a resource; see [`Row::retained_by_request`].
@@ -122,7 +122,7 @@ pub struct Parent {
 
 impl StateDoc {
     /// When it was last written, in milliseconds. `None` when it has no time.
-    pub fn last_modified(&self) -> Option<crate::Millis> {
+    pub fn last_modified(&self) -> Option<Instant> {
         self.top.get("lastModified").and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 

@@ -7,9 +7,9 @@ use serde_json::Value;
 
 use super::samples::{ALL, LATEST, any_property, json_with};
 use super::{Layout, Members, StateDoc};
-use crate::StackKey;
+use crate::{Instant, StackKey};
 
-const AT: crate::Millis = 1_770_000_000_123;
+const AT: Instant = Instant::from_millis(1_770_000_000_123);
 
 fn key() -> StackKey {
     StackKey::new("cdkd", "TenantPortal", "eu-west-1")

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 use super::remnants::{Proof, Remnant, value_of};
 use super::{RETAINED_BY_REQUEST, Row, StateDoc, row, unresolved};
 use crate::cdkd::kms::is_data;
-use crate::{Millis, ProvisionedBy, json};
+use crate::{Instant, ProvisionedBy, json};
 
 impl StateDoc {
     /// All that the state records of this resource, also the fields that Ebb does not read.
@@ -24,10 +24,10 @@ impl StateDoc {
     }
 
     /// What cdkd's rollbacks have retained and noted in `orphans`, each with the time of its rollback.
-    pub(crate) fn rolled_back(&self) -> Vec<(Millis, Row)> {
+    pub(crate) fn rolled_back(&self) -> Vec<(Instant, Row)> {
         let read = |orphan: &Value| {
             let raw = serde_json::value::to_raw_value(&orphan["state"]).ok()?;
-            let at = orphan["orphanedAt"].as_u64().or(self.last_modified()).unwrap_or(0);
+            let at = Instant::from_json(&orphan["orphanedAt"]).or(self.last_modified()).unwrap_or_default();
             Some((at, row::read(orphan["logicalId"].as_str()?, &raw).ok()?))
         };
         json::items(&self.member("orphans").unwrap_or_default()).iter().filter_map(read).collect()
@@ -102,7 +102,7 @@ impl Row {
             return None;
         }
         // The row passes as a leftover, because only then does the provider date a log group that AWS has named.
-        Some(Row { remnant: Some(Remnant::leftover(&self.logical_id, 0, Proof::NotNeeded)), ..self.clone() })
+        Some(Row { remnant: Some(Remnant::leftover(&self.logical_id, Instant::EPOCH, Proof::NotNeeded)), ..self.clone() })
     }
 }
 

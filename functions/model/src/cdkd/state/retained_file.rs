@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::Row;
 use crate::cdkd::id_case::is_same_id;
-use crate::{Millis, ProvisionedBy, text};
+use crate::{Instant, ProvisionedBy, text};
 
 const VERSION: u64 = 1;
 
@@ -66,8 +66,8 @@ impl RetainedFile {
     }
 
     /// When the resource was last retained.
-    pub fn retained_at(&self, resource_type: &str, physical_id: &str) -> Option<Millis> {
-        self.entries_of(resource_type, physical_id).iter().filter_map(|found| found["keptAt"].as_u64()).max()
+    pub fn retained_at(&self, resource_type: &str, physical_id: &str) -> Option<Instant> {
+        self.entries_of(resource_type, physical_id).iter().filter_map(|found| Instant::from_json(&found["keptAt"])).max()
     }
 
     /// The file without the entries `out`, and with those of `back` that it lacks.
@@ -84,7 +84,7 @@ impl RetainedFile {
 
     /// The file with these resources, kept at `at`. Each loses its earlier entry, also one that is not listed now. Another copy with
     /// the same logical ID stays listed.
-    pub fn with(&self, retained: &[RetainedResource<'_>], at: Millis) -> RetainedFile {
+    pub fn with(&self, retained: &[RetainedResource<'_>], at: Instant) -> RetainedFile {
         let is_replaced = |old: &Value| retained.iter().any(|new| is_entry_of(old, new.resource_type, new.physical_id));
         let old = self.resources.iter().filter(|old| !is_replaced(old)).cloned();
         let new = retained.iter().filter(|new| new.is_listed).map(|new| {
@@ -171,7 +171,7 @@ mod tests {
             |logical_id, physical_id, is_listed| RetainedResource { logical_id, resource_type: "T", physical_id, is_listed };
         let new = RetainedFile::parse(old.to_string().as_bytes())
             .unwrap()
-            .with(&[retained("A", "a2", true), retained("B", "s", false)], 1);
+            .with(&[retained("A", "a2", true), retained("B", "s", false)], Instant::from_millis(1));
         assert_eq!(json!(new), json!({"retainedVersion": 1, "resources": [entry("A", "a1"), other, entry("A", "a2")]}));
     }
 
@@ -179,7 +179,9 @@ mod tests {
     fn an_unlisted_resource_loses_its_entry_in_every_spelling_that_aws_accepts() {
         for (resource_type, left) in [("AWS::IAM::Role", 0), ("AWS::DynamoDB::Table", 1)] {
             let resource = |physical_id, is_listed| RetainedResource { logical_id: "A", resource_type, physical_id, is_listed };
-            let file = RetainedFile::default().with(&[resource("Shop", true)], 1).with(&[resource("shop", false)], 2);
+            let file = RetainedFile::default()
+                .with(&[resource("Shop", true)], Instant::from_millis(1))
+                .with(&[resource("shop", false)], Instant::from_millis(2));
             assert_eq!(file.resources.len(), left, "{resource_type}");
         }
     }

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::{GIVEN_UP, Layout, Members, RETAINED_BY_REQUEST, StateDoc};
 use crate::json::indent::indent_parts;
-use crate::{Millis, StackKey};
+use crate::{Instant, StackKey};
 
 /// For each deleted resource, the number of the last name that cdkd has made for it, from 0.
 const RETIRED: &str = "retiredNameGenerations";
@@ -51,7 +51,7 @@ impl StateDoc {
     /// `outputs` and `exportNames` become empty, so that no other stack uses a value of this one. `imports` and `outputReads`
     /// are removed, so that they do not block the teardown of the stacks that they name. The version stays the same, so that
     /// an older cdkd can still read the state. A state that had no region in its key becomes version 2 and gets its region.
-    pub fn trim(&self, deleted: &BTreeSet<&str>, given_up: &BTreeSet<&str>, at: Millis, key: &StackKey) -> Vec<u8> {
+    pub fn trim(&self, deleted: &BTreeSet<&str>, given_up: &BTreeSet<&str>, at: Instant, key: &StackKey) -> Vec<u8> {
         // Old members keep their place, and new ones come last, but a new version comes first.
         let mut top: IndexMap<&str, String> = self.top.iter().map(|(name, raw)| (name.as_str(), raw.get().to_owned())).collect();
         top.retain(|name, _| !matches!(*name, "imports" | "outputReads" | GIVEN_UP));
@@ -61,7 +61,11 @@ impl StateDoc {
             top.shift_insert(top.get_index_of("version").unwrap_or(0), "version", version.to_string());
         }
         top.extend([("stackName", json!(key.stack).to_string()), ("region", json!(key.region).to_string())]);
-        top.extend([("outputs", "{}".to_owned()), ("exportNames", "[]".to_owned()), ("lastModified", at.to_string())]);
+        top.extend([
+            ("outputs", "{}".to_owned()),
+            ("exportNames", "[]".to_owned()),
+            ("lastModified", at.as_millis().to_string()),
+        ]);
         top.extend(self.retired_names(deleted).map(|retired| (RETIRED, retired)));
         top.extend((!given_up.is_empty()).then(|| (GIVEN_UP, json!(given_up).to_string())));
         let mut top: IndexMap<_, _> = top.into_iter().map(|(name, value)| (name, vec![value.into()])).collect();

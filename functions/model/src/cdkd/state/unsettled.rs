@@ -11,7 +11,7 @@ use serde_json::json;
 use serde_json::value::to_raw_value;
 
 use super::StateDoc;
-use crate::Millis;
+use crate::Instant;
 
 const FIELD: &str = "destroyUnsettled";
 
@@ -26,7 +26,7 @@ impl StateDoc {
     }
 
     /// Returns the state in which exactly these records are unsettled since `at`. If every record is unsettled, that stays so.
-    pub fn with_unsettled(&self, ids: &BTreeSet<String>, at: Millis) -> Cow<'_, StateDoc> {
+    pub fn with_unsettled(&self, ids: &BTreeSet<String>, at: Instant) -> Cow<'_, StateDoc> {
         let mut state = Cow::Borrowed(self);
         if self.unsettled().is_none_or(|known| known == *ids) {
             return state;

@@ -1,5 +1,7 @@
 //! The blockers of a resource as the run record stores them, for the plan and for the list of leftovers.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -48,7 +50,9 @@ impl Finding {
         match self.action {
             Action::Nothing => format!("{name} is deleted with the stack"),
             Action::Remove { .. } => format!("Ebb first removes {name}"),
-            Action::Wait { seconds } => format!("AWS can take {} to release {name}", words::duration(seconds * 1000)),
+            Action::Wait { seconds } => {
+                format!("AWS can take {} to release {name}", words::duration(Duration::from_secs(seconds)))
+            }
             Action::Refuse(_) => format!("it is blocked by {name}"),
             Action::Warn => format!("it may be blocked by {name}"),
             Action::Leave => format!("its delete leaves {name} behind"),

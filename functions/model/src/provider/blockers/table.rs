@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::{Blocker, Checked, Class, Findings, Needs};
 use crate::time::words;
-use crate::{Code, DeleteError, Millis, Preflight, Resource, Run, text};
+use crate::{Code, DeleteError, Instant, Preflight, Resource, Run, text};
 
 /// How long a delete waits for AWS to release its blockers, unless the request sets `resourceTimeout`.
-pub const LONGEST_WAIT: Millis = 3_600_000;
+pub const LONGEST_WAIT: Duration = Duration::from_hours(1);
 /// How many blockers a message names.
 const NAMED: usize = 5;
 
@@ -87,7 +87,7 @@ pub enum Step {
 }
 
 /// The next step of a delete that began at `started_at`. Nothing is removed from a resource that stays anyway.
-pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Millis, now: Millis) -> Step {
+pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Instant, now: Instant) -> Step {
     let permits = Permits::new(run, resource);
     if let Some(Refusal { code, message }) = refusal(blockers, permits) {
         return Step::Fail(DeleteError::fatal(code, message));
@@ -103,13 +103,13 @@ pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Mi
     let seconds = |action: &Action| if let Action::Wait { seconds } = action { Some(*seconds) } else { None };
     let Some(longest) = actions.iter().filter_map(seconds).max() else { return Step::Proceed };
     let awaited = names(blockers.iter().filter(|blocker| matches!(blocker.class, Class::Released(_))));
-    let usual = words::duration(longest * 1000);
-    let waited = now.saturating_sub(started_at);
+    let usual = words::duration(Duration::from_secs(longest));
+    let waited = now - started_at;
     if waited < run.options.resource_timeout.for_type(&resource.resource_type, LONGEST_WAIT) {
         return Step::Wait(format!("AWS can take {usual} to release {awaited}"));
     }
-    let advice = match Duration::from_millis(waited) < Duration::from_secs(longest) {
-        true => format!("AWS can take {usual}, so try again after {}", words::in_utc(started_at + longest * 1000)),
+    let advice = match waited < Duration::from_secs(longest) {
+        true => format!("AWS can take {usual}, so try again after {}", words::in_utc(started_at + Duration::from_secs(longest))),
         false => format!("that is longer than the usual {usual}, so look for what else uses it, and try again in an hour"),
     };
     Step::Fail(DeleteError::fatal(

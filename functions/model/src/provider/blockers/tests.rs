@@ -1,11 +1,12 @@
+use std::time::Duration;
+
 use serde_json::json;
 
 use super::*;
-use crate::{Code, Layout, Millis, Preflight, Resource, Run, StateDoc};
+use crate::{Code, Instant, Layout, Preflight, Resource, Run, StateDoc};
 
-const MINUTE: Millis = 60_000;
 /// 2026-01-01T00:00:00Z
-const STARTED: Millis = 1_767_225_600_000;
+const STARTED: Instant = Instant::from_millis(1_767_225_600_000);
 const DATA: Class = Class::MadeForIt(Needs::DeleteData);
 const POINTS: Class = Class::MadeForIt(Needs::Confirmation);
 const PLAIN: Class = Class::MadeForIt(Needs::Nothing);
@@ -31,7 +32,7 @@ fn step_after(minutes: u64, classes: &[Class], options: &serde_json::Value) -> S
     let state = json!({"resources": {"It": {"resourceType": "AWS::EC2::Subnet", "physicalId": "subnet-1", "properties": {}}}});
     let row = StateDoc::parse(state.to_string().as_bytes(), Layout::Regional).unwrap().row("It").unwrap();
     let resource: Resource = row.to_resource(&run.key(), true).ok().unwrap();
-    step(&blockers(classes), &run, &resource, STARTED, STARTED + minutes * MINUTE)
+    step(&blockers(classes), &run, &resource, STARTED, STARTED + Duration::from_mins(minutes))
 }
 
 fn failure(step: Step) -> (Option<Code>, String) {

@@ -3,21 +3,23 @@
 
 mod same_value;
 
+use std::time::Duration;
+
 use serde_json::Value;
 
 use crate::cdkd::state::Proof;
 use crate::cdkd::unique_id;
 use crate::time::words;
-use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, text};
+use crate::{Code, Context, DeleteError, Instant, ProvisionedBy, Resource, text};
 
 /// The clocks of a service and of S3 may differ by this much.
-const CLOCKS_DIFFER: Millis = 60_000;
+const CLOCKS_DIFFER: Duration = Duration::from_mins(1);
 
 /// What AWS says about a resource now. What is not set proves nothing.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Current {
     /// When AWS created it. Not for types whose date also changes later, such as buckets and functions.
-    pub created_at: Option<Millis>,
+    pub created_at: Option<Instant>,
     /// An id that AWS never uses again, with the name of the attribute that records it.
     pub unique_id: Option<(&'static str, String)>,
     /// For a table or a database: the ARN of its key.
@@ -28,24 +30,24 @@ pub struct Current {
 
 impl Current {
     /// Returns an answer that has only the time when AWS created the resource.
-    pub fn created(at: Option<Millis>) -> Self {
+    pub fn created(at: Option<Instant>) -> Self {
         Current { created_at: at, ..Current::default() }
     }
 
     /// Returns an answer with the time of creation and a unique ID, which the state records in `attribute`.
-    pub fn unique(at: Option<Millis>, attribute: &'static str, id: &str) -> Self {
+    pub fn unique(at: Option<Instant>, attribute: &'static str, id: &str) -> Self {
         Current { unique_id: Some((attribute, id.to_owned())), ..Current::created(at) }
     }
 
     /// Returns an answer with the time of creation, and with the unique ID if the type has one.
     /// `id` is the value of the type's attribute in [`ebb_catalog::unique_ids`].
-    pub fn identified(resource: &Resource, at: Option<Millis>, id: Option<&str>) -> Self {
+    pub fn identified(resource: &Resource, at: Option<Instant>, id: Option<&str>) -> Self {
         let attribute = ebb_catalog::unique_ids::attribute(&resource.resource_type);
         Current { unique_id: attribute.zip(id.map(str::to_owned)), ..Current::created(at) }
     }
 
     /// Returns an answer for a type whose unique ID is its time of creation.
-    pub fn identified_by_time(resource: &Resource, at: Option<Millis>) -> Self {
+    pub fn identified_by_time(resource: &Resource, at: Option<Instant>) -> Self {
         Current::identified(resource, at, at.map(text::iso).as_deref())
     }
 
@@ -96,11 +98,11 @@ impl Current {
 
     /// Refuses a resource that has another unique ID than the recorded one. If the IDs cannot be compared, it refuses one that
     /// AWS has created after `deployed_at` and a margin. A `deployed_at` of 0 is unknown, and refuses nothing.
-    pub fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
+    pub fn check_age(&self, resource: &Resource, deployed_at: Instant) -> Result<(), DeleteError> {
         let why = match self.has_recorded_id(resource) {
             Some(true) => return Ok(()),
             Some(false) => "its unique id is not the recorded one".to_owned(),
-            None => match self.created_at.filter(|at| deployed_at > 0 && *at > deployed_at + margin(resource)) {
+            None => match self.created_at.filter(|at| deployed_at.is_set() && *at > deployed_at + margin(resource)) {
                 None => return Ok(()),
                 Some(at) => {
                     format!(
@@ -117,9 +119,11 @@ impl Current {
 
 /// How much later than the state AWS may date a resource. With `--no-wait`, cdkd writes the state while AWS still creates it. For
 /// Cloud Control, cdkd always waits.
-fn margin(resource: &Resource) -> Millis {
+fn margin(resource: &Resource) -> Duration {
     match resource.provisioned_by {
-        ProvisionedBy::Sdk => CLOCKS_DIFFER + 1000 * Millis::from(ebb_catalog::find(&resource.resource_type).dated_late),
+        ProvisionedBy::Sdk => {
+            CLOCKS_DIFFER + Duration::from_secs(u64::from(ebb_catalog::find(&resource.resource_type).dated_late))
+        }
         ProvisionedBy::CloudControl => CLOCKS_DIFFER,
     }
 }
@@ -161,16 +165,20 @@ mod tests {
     fn a_unique_id_proves_more_than_a_date() {
         let recorded = resource("AWS::IAM::Role", json!({}), json!({"RoleId": "AROA1"}));
         let masked = resource("AWS::IAM::Role", json!({}), json!({"RoleId": "***"}));
-        let deployed_at = 1_765_000_000_000;
-        let code = |resource: &Resource, id: &str, created_at: Millis| {
+        let deployed_at = Instant::from_millis(1_765_000_000_000);
+        let code = |resource: &Resource, id: &str, created_at: Instant| {
             Current::unique(Some(created_at), "RoleId", id).check_age(resource, deployed_at).map_err(|error| error.reason)
         };
         let again = Err(Code::CreatedAgain.into());
-        assert_eq!(code(&recorded, "AROA1", deployed_at + 900_000), Ok(()));
-        assert_eq!(code(&recorded, "AROA2", deployed_at - 900_000), again);
+        assert_eq!(code(&recorded, "AROA1", deployed_at + Duration::from_mins(15)), Ok(()));
+        assert_eq!(code(&recorded, "AROA2", deployed_at - Duration::from_mins(15)), again);
         assert_eq!(code(&masked, "AROA2", deployed_at + CLOCKS_DIFFER), Ok(()));
-        assert_eq!(code(&masked, "AROA2", deployed_at + CLOCKS_DIFFER + 1), again);
-        assert_eq!(Current::created(Some(deployed_at)).check_age(&masked, 0), Ok(()), "the state's date is not known");
+        assert_eq!(code(&masked, "AROA2", deployed_at + CLOCKS_DIFFER + Duration::from_millis(1)), again);
+        assert_eq!(
+            Current::created(Some(deployed_at)).check_age(&masked, Instant::EPOCH),
+            Ok(()),
+            "the state's date is not known"
+        );
         assert_eq!(Current::default().check_age(&recorded, deployed_at), Ok(()));
     }
 
@@ -180,7 +188,7 @@ mod tests {
         let token = |at: u64| format!("arn:aws:lambda:us-east-1:123456789012:function:r@{at}");
         let remnant = crate::cdkd::state::Remnant {
             origin: crate::cdkd::state::Origin::Journal,
-            ..crate::cdkd::state::Remnant::leftover("R", 9, Proof::Needed { token: Some(token(5)) })
+            ..crate::cdkd::state::Remnant::leftover("R", Instant::from_millis(9), Proof::Needed { token: Some(token(5)) })
         };
         let function = Resource { remnant: Some(remnant), ..resource("AWS::Lambda::Function", json!({}), json!({})) };
         let proved = |at| Current::unique(None, "", &token(at)).prove(&function).map_err(|error| error.reason);
@@ -189,7 +197,7 @@ mod tests {
 
     #[test]
     fn the_recorded_id_proves_a_remnant_that_has_no_date() {
-        let remnant = crate::cdkd::state::Remnant::leftover("R", 9, Proof::Needed { token: None });
+        let remnant = crate::cdkd::state::Remnant::leftover("R", Instant::from_millis(9), Proof::Needed { token: None });
         let pair = Resource { remnant: Some(remnant), ..resource("AWS::EC2::KeyPair", json!({}), json!({"KeyPairId": "key-1"})) };
         let proved = |id| Current::identified(&pair, None, id).prove(&pair).map_err(|error| error.reason);
         let unproven = Err(Code::Unproven.into());
@@ -198,15 +206,15 @@ mod tests {
 
     #[test]
     fn aws_may_date_a_database_instance_an_hour_late_if_cdkd_did_not_wait() {
-        let deployed_at = 1_765_000_000_000;
-        let is_own = |resource: &Resource, late: Millis| {
-            Current::created(Some(deployed_at + late * 1000)).check_age(resource, deployed_at).is_ok()
+        let deployed_at = Instant::from_millis(1_765_000_000_000);
+        let is_own = |resource: &Resource, late: u64| {
+            Current::created(Some(deployed_at + Duration::from_secs(late))).check_age(resource, deployed_at).is_ok()
         };
         for name in
             ["AWS::DocDB::DBInstance", "AWS::ElastiCache::CacheCluster", "AWS::Neptune::DBInstance", "AWS::RDS::DBInstance"]
         {
             let instance = resource(name, json!({}), json!({}));
-            assert!(is_own(&instance, 217) && is_own(&instance, 3660) && !is_own(&instance, 3661), "{name}");
+            assert!(is_own(&instance, 217) && is_own(&instance, 3_660) && !is_own(&instance, 3_661), "{name}");
             assert!(!is_own(&Resource { provisioned_by: ProvisionedBy::CloudControl, ..instance }, 61), "{name}");
         }
         assert!(!is_own(&resource("AWS::SQS::Queue", json!({}), json!({})), 61));

@@ -1,13 +1,15 @@
 //! Reads the date in a tag. A date with more than one meaning is never guessed, because a wrong guess deletes a stack early.
 
+use std::time::Duration;
+
 use jiff::civil::{Date, Time};
 use jiff::fmt::strtime;
 use jiff::tz::Offset;
 use serde::{Deserialize, Serialize};
 
 use super::age::{self, NoDuration};
-use super::duration::DAY;
-use crate::{Millis, text};
+use crate::Instant;
+use crate::time::days;
 
 /// No time zone is further from UTC.
 const MAX_OFFSET_SECONDS: i32 = 15 * 3600;
@@ -35,7 +37,7 @@ pub enum NoDate {
 }
 
 /// Reads a date, and returns the end of that day, in UTC unless a zone follows. A time needs a zone, and gives that instant.
-pub fn end_of(value: &str) -> Result<Millis, NoDate> {
+pub fn end_of(value: &str) -> Result<Instant, NoDate> {
     let value = value.trim();
     if age::seconds(value) != Err(NoDuration::NotADuration) {
         return Err(NoDate::Duration);
@@ -49,11 +51,11 @@ pub fn end_of(value: &str) -> Result<Millis, NoDate> {
     let (day, time) = split_time(local);
     let day = day_of(day)?;
     let (time, zone, rest) = match (time, zone) {
-        (None, zone) => (Time::midnight(), zone.unwrap_or(Offset::UTC), DAY),
+        (None, zone) => (Time::midnight(), zone.unwrap_or(Offset::UTC), days(1)),
         (Some(_), None) => return Err(NoDate::NoZone),
-        (Some(time), Some(zone)) => (time_of(time)?, zone, 0),
+        (Some(time), Some(zone)) => (time_of(time)?, zone, Duration::ZERO),
     };
-    let start = zone.to_timestamp(day.to_datetime(time)).ok().and_then(text::millis);
+    let start = zone.to_timestamp(day.to_datetime(time)).ok().and_then(Instant::from_timestamp);
     Ok(start.ok_or(NoDate::NoSuchDate)? + rest)
 }
 

@@ -141,7 +141,7 @@ fn retry_or_fail(code: &str, failure: DeleteError, passing: &Passing, state: Req
     let failing = state.failing.clone().filter(|f| f.code == code);
     let failing = failing.unwrap_or(Failing { code: code.to_owned(), since: now, times: 0 });
     let failing = Failing { times: failing.times + 1, ..failing };
-    let waited = now.saturating_sub(failing.since) / 1000;
+    let waited = (now - failing.since).as_secs();
     let ended = match until {
         Until::Times(times) => failing.times >= times,
         Until::Seconds(seconds) => waited >= seconds,
@@ -151,7 +151,7 @@ fn retry_or_fail(code: &str, failure: DeleteError, passing: &Passing, state: Req
         return Err(DeleteError { message: format!("{message} ({} times in {waited} s)", failing.times), ..failure }.into());
     }
     let wait = first.saturating_mul(u64::from(failing.times)).clamp(first, most);
-    let ends_at = until.time().map(|time| failing.since + time.as_secs() * 1000);
+    let ends_at = until.time().map(|time| failing.since + time);
     let state = RequestState { failing: Some(failing), ..state }.without_request();
     let progress = state.in_progress(Duration::from_secs(wait), format!("{message}: Ebb tries again"));
     Ok(progress.after_error(Reason::aws(code), now).at_most_until(ends_at).in_use(failure.remedy == Some(Remedy::EndUse)))

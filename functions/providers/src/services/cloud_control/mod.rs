@@ -154,13 +154,13 @@ fn running(event: &ProgressEvent, state: &RequestState, cx: &Cx<'_>) -> Progress
     // After half of the type's timeout, Ebb polls once a minute. It never cancels a request: the timeout decides when the
     // delete has failed.
     let usual = Duration::from_secs(u64::from(cx.known.times.timeout) / 2);
-    let taken = Duration::from_millis(now.saturating_sub(state.asked_at.unwrap_or(now)));
+    let taken = now - state.asked_at.unwrap_or(now);
     if taken >= usual {
         let note = format!("Cloud Control is still deleting the resource after {} minutes", taken.as_secs() / 60);
         return state.in_progress(Duration::from_secs(60), note);
     }
-    let asked_for = event.retry_after().and_then(millis);
-    let asked_for = Duration::from_millis(asked_for.unwrap_or(0).saturating_sub(now)).min(Duration::from_secs(300));
+    let asked_for = event.retry_after().and_then(instant);
+    let asked_for = (asked_for.unwrap_or_default() - now).min(Duration::from_secs(300));
     state.in_progress(poll_delay(state.polls).max(asked_for), "Cloud Control is deleting the resource")
 }
 

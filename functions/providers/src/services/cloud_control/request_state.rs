@@ -1,5 +1,8 @@
 //! The callback context of a delete through Cloud Control.
 
+use std::time::Duration;
+
+use ebb_model::Instant;
 use ebb_model::json::is_default;
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +15,7 @@ pub(super) struct RequestState {
     /// The number of failed requests. Each new request needs its own client token, or Cloud Control returns the old failure.
     pub generation: u64,
     pub token: Option<String>,
-    pub asked_at: Option<Millis>,
+    pub asked_at: Option<Instant>,
     #[serde(skip_serializing_if = "is_default")]
     pub polls: u32,
     pub failing: Option<Failing>,
@@ -39,7 +42,7 @@ pub(super) struct Patch {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Failing {
     pub code: String,
-    pub since: Millis,
+    pub since: Instant,
     pub times: u32,
 }
 

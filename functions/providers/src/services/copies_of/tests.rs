@@ -51,7 +51,7 @@ async fn a_backup_of_a_table_does_not_count_only_if_it_is_older_and_has_another_
 async fn a_snapshot_of_an_earlier_database_without_a_unique_id_counts_only_with_the_same_key() {
     let members = |key: &str| format!("<DBInstanceIdentifier>orders</DBInstanceIdentifier><KmsKeyId>{key}</KmsKeyId>");
     let mut deployed = bench("RDS::DBInstance");
-    deployed.deployed_at = 1;
+    deployed.deployed_at = Instant::from_millis(1);
     for (key, expected) in [(OLD_KEY, false), (KEY, true)] {
         let gone = Script::answers_nothing().answering("DescribeDBSnapshots", one("DBSnapshot", &members(key)));
         assert_eq!(deployed.has_lasting_copies(&gone).await, Ok(true));

@@ -1,6 +1,7 @@
 //! The handler of a custom resource: the function or topic in `ServiceToken`, in the region of that ARN.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use aws_sdk_lambda::types::{FunctionConfiguration, LastUpdateStatus, State};
 use ebb_model::cdkd::service_token;
@@ -25,7 +26,7 @@ pub(super) struct Handler<'a> {
 #[expect(clippy::large_enum_variant, reason = "it is returned once and never stored")]
 pub(super) enum Readiness {
     /// Ebb can invoke the handler now. If it has not answered after `answers_within`, it never will.
-    Ready { answers_within: Option<Millis>, log_group: Option<String> },
+    Ready { answers_within: Option<Duration>, log_group: Option<String> },
     /// Ebb does not invoke the handler in this call.
     Instead(Progress),
 }
@@ -84,7 +85,7 @@ impl<'a> Handler<'a> {
             && configuration.and_then(|c| c.last_update_status()) != Some(&LastUpdateStatus::InProgress);
         let now = cx.clock.now();
         let since = state.waiting.unwrap_or(now);
-        if ready || now.saturating_sub(since) >= super::wait(r, cx, READINESS) {
+        if ready || now - since >= super::wait(r, cx, READINESS) {
             let log_group = configuration.and_then(|function| function.logging_config()?.log_group.clone());
             return Ok(Readiness::Ready { log_group, answers_within: configuration.and_then(answers_within) });
         }
@@ -111,7 +112,7 @@ impl<'a> Handler<'a> {
 
 /// How long a function can take to answer: until its timeout. `None` if something else may answer later, as the state machine of
 /// CDK's provider framework does.
-fn answers_within(function: &FunctionConfiguration) -> Option<Millis> {
+fn answers_within(function: &FunctionConfiguration) -> Option<Duration> {
     let may_hand_over = function.environment().is_some_and(|environment| {
         environment.error().is_some() || environment.variables().is_some_and(|all| all.contains_key("WAITER_STATE_MACHINE_ARN"))
     });
@@ -119,5 +120,5 @@ fn answers_within(function: &FunctionConfiguration) -> Option<Millis> {
         return None;
     }
     let seconds = function.timeout()?;
-    Some(1000 * Millis::try_from(seconds).ok()?)
+    Some(Duration::from_secs(seconds.try_into().ok()?))
 }

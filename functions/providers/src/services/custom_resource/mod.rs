@@ -19,7 +19,7 @@ use ebb_model::cdkd::destroy::WITH_NO_ECHO;
 use ebb_model::cdkd::keys;
 use ebb_model::cdkd::resource::holds_mask;
 use ebb_model::provider::{DELIVERIES, request_id};
-use ebb_model::text;
+use ebb_model::{Instant, text};
 use handler::{Handler, Readiness};
 use response::{Mark, ResponseObject};
 use send::Sent;
@@ -28,13 +28,13 @@ use serde::{Deserialize, Serialize};
 use crate::prelude::*;
 
 /// How long a handler can write to its response URL.
-const URL_LIFETIME: Millis = 3_600_000;
+const URL_LIFETIME: Duration = Duration::from_hours(1);
 /// How long Ebb polls the response object after the handler returned something that is not an answer.
-const SHORT_POLL: Millis = 30_000;
+const SHORT_POLL: Duration = Duration::from_secs(30);
 /// How long Ebb retries an invocation that AWS refuses, because permissions may not be effective yet.
-const REFUSALS: Millis = 40_000;
+const REFUSALS: Duration = Duration::from_secs(40);
 /// How long a function may take to become ready.
-const READINESS: Millis = 600_000;
+const READINESS: Duration = Duration::from_mins(10);
 
 /// The callback context stores the function's log group for the call that finds a failure. It has room for so many bytes of it.
 const LOG_GROUP: &str = "logGroup";
@@ -54,15 +54,16 @@ struct HandlerState {
     /// The number of this request, from 0.
     delivery: u32,
     /// When the handler was invoked. Ebb never invokes it again under the same request id.
-    delivered: Option<Millis>,
+    delivered: Option<Instant>,
     /// When to stop polling.
-    until: Option<Millis>,
+    until: Option<Instant>,
     /// How long after its invocation the handler's function has ended. Only stored if Ebb did not get its return value.
-    answers_within: Option<Millis>,
+    #[serde(with = "ebb_model::time::optional_millis", default)]
+    answers_within: Option<Duration>,
     /// Since when the function is not ready.
-    waiting: Option<Millis>,
+    waiting: Option<Instant>,
     /// Since when AWS refuses the invocation.
-    refused: Option<Millis>,
+    refused: Option<Instant>,
 }
 
 impl HandlerState {
@@ -133,7 +134,7 @@ async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -
 /// Writes the mark, then invokes the handler. Without its own mark, Ebb never invokes it.
 async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: HandlerState, id: &str, key: &str) -> DeleteResult {
     let (answers_within, state) = (state.answers_within, HandlerState { answers_within: None, ..state });
-    let url = cx.bucket.presign_put(key, Duration::from_millis(wait(r, cx, URL_LIFETIME))).await.map_err(response::error)?;
+    let url = cx.bucket.presign_put(key, wait(r, cx, URL_LIFETIME)).await.map_err(response::error)?;
     let body = request::body(r, cx.run, id, &url).to_string();
     handler.check_size(body.len())?;
     if !cx.has_time() {
@@ -172,7 +173,7 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
             let now = cx.clock.now();
             let since = state.refused.unwrap_or(now);
             let max_wait = if error.is(send::NOT_READY) { wait(r, cx, READINESS) } else { REFUSALS };
-            if now.saturating_sub(since) >= max_wait {
+            if now - since >= max_wait {
                 return Err(did_not_complete(Some(&error.code)));
             }
             tracing::warn!(resource = %r.logical_id, code = %error.code, "the handler could not be invoked yet");
@@ -184,9 +185,8 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
 }
 
 /// A time limit as `resourceTimeout` lengthens it.
-fn wait(r: &Resource, cx: &Cx<'_>, own: Millis) -> Millis {
-    let wait = cx.run.options.resource_timeout.wait(&r.resource_type, Duration::from_millis(own));
-    Millis::try_from(wait.as_millis()).unwrap_or(own)
+fn wait(r: &Resource, cx: &Cx<'_>, own: Duration) -> Duration {
+    cx.run.options.resource_timeout.wait(&r.resource_type, own)
 }
 
 /// Returns the error that skips the resource because the request to its handler did not complete. `code` is AWS's error, if any.
@@ -196,21 +196,21 @@ fn did_not_complete(code: Option<&str>) -> ProviderError {
 }
 
 /// How long CloudFormation would wait for the handler's answer, if the template says so.
-fn service_timeout(r: &Resource) -> Option<Millis> {
-    Some(1000 * Millis::try_from(integer(r, "ServiceTimeout")?).ok()?).filter(|timeout| *timeout > 0)
+fn service_timeout(r: &Resource) -> Option<Duration> {
+    Some(Duration::from_secs(integer(r, "ServiceTimeout")?.try_into().ok()?)).filter(|timeout| !timeout.is_zero())
 }
 
 /// Polls again later: 2 seconds after the invocation, then half as long again each time, at most 30 seconds.
 /// Skips the resource once the time for an answer is over.
-fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis>) -> DeleteResult {
+fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Instant>) -> DeleteResult {
     let now = cx.clock.now();
     let delivered = delivered.unwrap_or(now);
-    let last = delivered.saturating_add(wait(r, cx, URL_LIFETIME));
+    let last = delivered + wait(r, cx, URL_LIFETIME);
     let service_timeout = service_timeout(r);
-    let ended = service_timeout.or(state.answers_within).map(|within| delivered.saturating_add(wait(r, cx, within + SHORT_POLL)));
-    let until = [state.until, ended].into_iter().flatten().fold(last, Millis::min);
-    let left = until.saturating_sub(now);
-    if left == 0 {
+    let ended = service_timeout.or(state.answers_within).map(|within| delivered + wait(r, cx, within + SHORT_POLL));
+    let until = [state.until, ended].into_iter().flatten().fold(last, Instant::min);
+    let left = until - now;
+    if left.is_zero() {
         let message = match service_timeout {
             Some(_) if ended == Some(until) => SERVICE_TIMEOUT_OVER,
             None if ended.is_some() => NO_RETURN_VALUE,
@@ -218,9 +218,10 @@ fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis
         };
         return Err(ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: message.into() });
     }
-    let wait = if state.until.is_some() { 2000 } else { (2000 + now.saturating_sub(delivered) / 2).min(30_000) };
+    let more = if state.until.is_some() { Duration::ZERO } else { (now - delivered) / 2 };
+    let wait = (Duration::from_secs(2) + more).min(Duration::from_secs(30));
     let state = HandlerState { delivered: Some(delivered), ..state };
-    state.in_progress(Duration::from_millis(wait.min(left)), "Ebb waits for the handler's answer")
+    state.in_progress(wait.min(left), "Ebb waits for the handler's answer")
 }
 
 /// Turns the handler's answer into the result for the resource, or asks for another invocation after a failure that passes.

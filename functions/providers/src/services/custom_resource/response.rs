@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
+use std::time::Duration;
 
-use ebb_model::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Instant, Object, Put, When};
 
 use super::answer::{HandlerAnswer, Passing};
 use crate::prelude::*;
@@ -18,24 +19,24 @@ pub(super) struct Mark {
     /// Identifies one call of the worker.
     invocation: String,
     /// When the handler was invoked.
-    pub(super) at: Millis,
+    pub(super) at: Instant,
 }
 
 impl Mark {
     /// Creates a mark for an invocation at `at`, with a value that no other call has.
-    pub(super) fn new(at: Millis) -> Self {
+    pub(super) fn new(at: Instant) -> Self {
         // The system seeds every state differently, so no two calls have the same value.
         let nonce = RandomState::new().build_hasher().finish();
-        Mark { invocation: format!("{nonce:016x}-{at}"), at }
+        Mark { invocation: format!("{nonce:016x}-{}", at.as_millis()), at }
     }
 
     /// Returns the mark in an object's metadata, or `None` if it has no complete one.
     fn read(metadata: &BTreeMap<String, String>) -> Option<Self> {
-        Some(Mark { invocation: metadata.get(INVOCATION)?.clone(), at: metadata.get(AT)?.parse().ok()? })
+        Some(Mark { invocation: metadata.get(INVOCATION)?.clone(), at: Instant::from_millis(metadata.get(AT)?.parse().ok()?) })
     }
 
     fn metadata(&self) -> BTreeMap<String, String> {
-        BTreeMap::from([(INVOCATION.to_owned(), self.invocation.clone()), (AT.to_owned(), self.at.to_string())])
+        BTreeMap::from([(INVOCATION.to_owned(), self.invocation.clone()), (AT.to_owned(), self.at.as_millis().to_string())])
     }
 }
 

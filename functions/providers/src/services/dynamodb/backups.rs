@@ -4,6 +4,7 @@
 //! The backup is older than that table and has another key, so the new key can go.
 
 use aws_sdk_dynamodb::types::{BackupSummary, BackupType, BackupTypeFilter};
+use ebb_model::Instant;
 
 use super::{describe, name};
 use crate::prelude::*;
@@ -13,7 +14,7 @@ use crate::services::listings::too_long;
 /// The table as it is now. Without an answer it is empty, and every backup counts.
 #[derive(Default)]
 struct Table {
-    created_at: Option<Millis>,
+    created_at: Option<Instant>,
     key: Option<String>,
 }
 
@@ -28,7 +29,7 @@ impl Table {
             // A mark can be about an earlier table with this name.
             && r.unique_id().is_some_and(|id| found.table_id() == Some(id))
         {
-            let created_at = found.creation_date_time().and_then(millis);
+            let created_at = found.creation_date_time().and_then(instant);
             return Ok(Table { created_at, key: found.sse_description.and_then(|sse| sse.kms_master_key_arn) });
         }
         Ok(Table::default())
@@ -36,7 +37,7 @@ impl Table {
 
     /// Says whether the table was created after the backup, and `false` if either time is unknown.
     /// A table can get a new key, so only what is older than the table is judged by its key.
-    fn is_newer_than(&self, backup: Option<Millis>) -> bool {
+    fn is_newer_than(&self, backup: Option<Instant>) -> bool {
         backup.is_some() && backup < self.created_at
     }
 }
@@ -47,7 +48,7 @@ pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result
     if !backups.is_empty() {
         let table = Table::read(r, counted, cx).await?;
         for backup in &backups {
-            let is_older = table.is_newer_than(backup.backup_creation_date_time().and_then(millis));
+            let is_older = table.is_newer_than(backup.backup_creation_date_time().and_then(instant));
             if !is_older || !cx.has_time() || !are_other_keys(key_of(backup, cx).await.as_deref(), table.key.as_deref()) {
                 return Ok(true);
             }

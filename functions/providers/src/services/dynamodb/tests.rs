@@ -1,4 +1,4 @@
-use ebb_model::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Instant, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_protection};
@@ -38,7 +38,7 @@ async fn a_table_that_was_created_after_the_deployment_is_not_deleted() {
     for (created, is_newer) in [(1_764_000_000, false), (1_764_900_000, true)] {
         let table = json!({ "Table": { "TableName": "orders", "TableStatus": "ACTIVE", "CreationDateTime": created } });
         let mut bench = self::table();
-        bench.deployed_at = 1_764_500_000_000;
+        bench.deployed_at = Instant::from_millis(1_764_500_000_000);
         let mut script = Script::new().json(DESCRIBE, 200, table.clone()).json(DESCRIBE, 200, table.clone());
         if !is_newer {
             // The preflight check also reads the protection.

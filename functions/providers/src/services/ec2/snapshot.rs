@@ -49,7 +49,7 @@ async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>> {
     let call = call.filters(filter("status", ["pending", "completed"]));
     let found: Vec<Snapshot> = call.into_paginator().items().send().try_collect().await.about_another_resource()?;
     let usable = |s: &Snapshot| {
-        s.start_time().and_then(millis).is_some_and(|at| at >= cx.started_at)
+        s.start_time().and_then(instant).is_some_and(|at| at >= cx.started_at)
             && s.volume_id() == Some(volume)
             && s.tags().iter().any(|t| t.key() == Some(TAG) && t.value() == Some(volume))
             && matches!(s.state(), Some(SnapshotState::Completed | SnapshotState::Pending))

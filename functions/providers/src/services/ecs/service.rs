@@ -24,7 +24,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service).send().await?;
     let found = answer.services().iter().find(|s| s.service_name() == Some(last_part(at.service)));
     let found = found.filter(|s| s.status() != Some("INACTIVE"));
-    Ok(Current::created(found.and_then(|s| s.created_at()).and_then(millis)))
+    Ok(Current::created(found.and_then(|s| s.created_at()).and_then(instant)))
 }
 
 /// A service and its cluster. Without a cluster, ECS searches the cluster `default`, and its not-found error would hide a

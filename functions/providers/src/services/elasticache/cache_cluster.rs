@@ -45,7 +45,7 @@ pub(crate) async fn cache_cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the cache cluster was created, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = find(name_of(r, "cluster:", cx)?, cx).await?;
-    Ok(Current::created(found.and_then(|cluster| millis(cluster.cache_cluster_create_time()?))))
+    Ok(Current::created(found.and_then(|cluster| instant(cluster.cache_cluster_create_time()?))))
 }
 
 /// Reads the cache cluster, or returns `None` if it does not exist.

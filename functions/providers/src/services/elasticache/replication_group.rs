@@ -14,7 +14,7 @@ pub(crate) async fn replication_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult
 /// Reads when the group was created, unless it is missing or being deleted.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = find_active(&r.physical_id, cx).await?;
-    Ok(Current::created(found.and_then(|group| millis(group.replication_group_create_time()?))))
+    Ok(Current::created(found.and_then(|group| instant(group.replication_group_create_time()?))))
 }
 
 /// Starts the group's final snapshot or polls it. A group that is missing or being deleted has nothing to save.

@@ -47,7 +47,7 @@ pub(crate) async fn database(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the database was created, for the comparison with its record.
 pub(crate) async fn current_database(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await?;
-    Ok(Current::created(found.database().and_then(|database| database.create_time()).and_then(millis)))
+    Ok(Current::created(found.database().and_then(|database| database.create_time()).and_then(instant)))
 }
 
 /// Returns a data blocker if the registry has schemas that are not the stack's, unless the request sets `deleteData`.

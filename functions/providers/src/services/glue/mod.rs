@@ -13,7 +13,7 @@ pub(crate) async fn job(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Reads when the job was created, for the comparison with its record.
 pub(crate) async fn current_job(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_job().job_name(&r.physical_id).send().await?;
-    Ok(Current::created(found.job().and_then(|job| job.created_on()).and_then(millis)))
+    Ok(Current::created(found.job().and_then(|job| job.created_on()).and_then(instant)))
 }
 
 /// Deletes a security configuration.

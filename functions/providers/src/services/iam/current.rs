@@ -10,21 +10,21 @@ use crate::prelude::*;
 /// Reads the role's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_role().role_name(recorded_name(r)?).send().await?;
-    let found = answer.role.map(|role| Current::identified(r, millis(role.create_date()), Some(role.role_id())));
+    let found = answer.role.map(|role| Current::identified(r, instant(role.create_date()), Some(role.role_id())));
     Ok(found.unwrap_or_default())
 }
 
 /// Reads the user's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_user().user_name(recorded_name(r)?).send().await?;
-    let found = answer.user.map(|user| Current::identified(r, millis(user.create_date()), Some(user.user_id())));
+    let found = answer.user.map(|user| Current::identified(r, instant(user.create_date()), Some(user.user_id())));
     Ok(found.unwrap_or_default())
 }
 
 /// Reads the group's creation time and unique ID, for the comparison with its record.
 pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_group().group_name(recorded_name(r)?).max_items(1).send().await?;
-    let found = answer.group.map(|group| Current::identified(r, millis(group.create_date()), Some(group.group_id())));
+    let found = answer.group.map(|group| Current::identified(r, instant(group.create_date()), Some(group.group_id())));
     Ok(found.unwrap_or_default())
 }
 
@@ -32,7 +32,7 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_instance_profile().instance_profile_name(recorded_name(r)?).send().await?;
     let to_current = |profile: aws_sdk_iam::types::InstanceProfile| {
-        Current::identified(r, millis(profile.create_date()), Some(profile.instance_profile_id()))
+        Current::identified(r, instant(profile.create_date()), Some(profile.instance_profile_id()))
     };
     Ok(answer.instance_profile.map(to_current).unwrap_or_default())
 }
@@ -42,7 +42,7 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
     let Some(policy) = cx.aws.iam().get_policy().policy_arn(managed_arn(r)?).send().await?.policy else {
         return Ok(Current::default());
     };
-    let created_at = policy.create_date().and_then(millis);
+    let created_at = policy.create_date().and_then(instant);
     Ok(Current::identified(r, created_at, policy.policy_id()))
 }
 

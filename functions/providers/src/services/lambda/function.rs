@@ -1,10 +1,13 @@
 //! Functions. Ebb first removes a function from its VPC, so that Lambda starts to delete the function's network interfaces.
 //! The deletes of subnets and security groups wait for the rest of them, or else `interfaces.rs` does.
 
+use std::time::Duration;
+
 use aws_sdk_lambda::types::{LastUpdateStatus, VpcConfig};
 use aws_smithy_types::DateTime;
 use aws_smithy_types::date_time::Format;
 use ebb_catalog::THROTTLES;
+use ebb_model::Instant;
 
 use super::{FunctionName, interfaces, not_deleted};
 use crate::prelude::*;
@@ -12,7 +15,7 @@ use crate::prelude::*;
 const FIRST_POLL: Duration = Duration::from_secs(2);
 const CALLBACK_DELAY: Duration = Duration::from_secs(10);
 /// After this time Ebb deletes the function anyway. The worst result is that Lambda's interfaces stay longer.
-const MAX_DETACH_TIME: Millis = 600_000;
+const MAX_DETACH_TIME: Duration = Duration::from_mins(10);
 const DETACHED_AT: &str = "detached";
 const DELETING: &str = "Lambda is deleting the function";
 
@@ -39,7 +42,7 @@ async fn delete_function(name: &str, r: &Resource, cx: &Cx<'_>) -> DeleteResult 
         return Ok(cx.requested(CALLBACK_DELAY, DELETING));
     }
     if is_in_vpc(r) && !is_detached(name, cx).await? {
-        let since = callback_context::number(cx, DETACHED_AT);
+        let since = callback_context::time(cx, DETACHED_AT);
         let callback_delay = if since.is_none() { FIRST_POLL } else { CALLBACK_DELAY };
         let context = json!({ DETACHED_AT: since.unwrap_or(cx.clock.now()) });
         return Ok(Progress::in_progress_with(callback_delay, "Lambda is removing the function from its VPC", context));
@@ -60,14 +63,14 @@ pub(crate) async fn token(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.lambda().get_function().function_name(name).send().await?;
     let token = found
         .configuration()
-        .and_then(|function| Some(format!("{}@{}", function.function_arn()?, time(function.last_modified()?)?)));
+        .and_then(|function| Some(format!("{}@{}", function.function_arn()?, time(function.last_modified()?)?.as_millis())));
     Ok(token.map_or_else(Current::default, |token| Current::unique(None, "", &token)))
 }
 
 /// Parses a time of Lambda, which writes the offset without a colon: `2026-12-18T16:40:00.123+0000`.
-fn time(text: &str) -> Option<Millis> {
+fn time(text: &str) -> Option<Instant> {
     let text = text.strip_suffix("+0000").map_or_else(|| text.to_owned(), |time| format!("{time}Z"));
-    millis(&DateTime::from_str(&text, Format::DateTimeWithOffset).ok()?)
+    instant(&DateTime::from_str(&text, Format::DateTimeWithOffset).ok()?)
 }
 
 /// Says whether the record gives the function a subnet.
@@ -81,8 +84,8 @@ fn is_in_vpc(r: &Resource) -> bool {
 async fn is_detached(name: &str, cx: &Cx<'_>) -> Result<bool> {
     let lambda = cx.aws.lambda();
     let in_progress = |status: Option<&LastUpdateStatus>| status == Some(&LastUpdateStatus::InProgress);
-    if let Some(since) = callback_context::number(cx, DETACHED_AT) {
-        if cx.clock.now().saturating_sub(since) >= MAX_DETACH_TIME {
+    if let Some(since) = callback_context::time(cx, DETACHED_AT) {
+        if cx.clock.now() - since >= MAX_DETACH_TIME {
             return Ok(true);
         }
         return match lambda.get_function().function_name(name).send().await.map_err(CallError::from) {

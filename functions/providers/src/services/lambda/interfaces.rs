@@ -28,7 +28,7 @@ pub(super) fn is_waiting(cx: &Cx<'_>) -> bool {
 /// Returns the progress while Lambda deletes the interfaces of a deleted function, or a finished delete with a note if that takes
 /// too long. `None` if there is nothing to wait for, or if Ebb may not read that.
 pub(super) async fn wait(function: &str, r: &Resource, cx: &Cx<'_>) -> Option<Progress> {
-    let before = callback_context::number(cx, LISTED_AT).unwrap_or_default();
+    let before = callback_context::time(cx, LISTED_AT).unwrap_or_default();
     let listed_at = match awaited(function, r, cx).await {
         Ok(Awaited::Nothing) => return None,
         Ok(Awaited::Unshared) => cx.clock.now(),

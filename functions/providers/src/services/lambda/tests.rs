@@ -1,5 +1,5 @@
 use ebb_model::cdkd::state::{Origin, Proof, Remnant};
-use ebb_model::{Code, DeleteError, ErrorKind, Progress};
+use ebb_model::{Code, DeleteError, ErrorKind, Instant, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -155,7 +155,7 @@ async fn the_function_of_a_journal_is_proven_by_its_arn_and_its_last_change() {
         bench.resource.remnant = Some(Remnant {
             origin: Origin::Journal,
             logical_id: "Orders".to_owned(),
-            recorded_at: Some(1_797_612_001_000),
+            recorded_at: Some(Instant::from_millis(1_797_612_001_000)),
             proof: Proof::Needed { token },
             owes_snapshot: false,
             is_readable: true,

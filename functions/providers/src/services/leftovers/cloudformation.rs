@@ -82,7 +82,7 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
         claim: stack.map(claim_of),
         is_in_cloudformation: own.is_some_and(|own| is_settled(own) && is_same_resource(r, own)),
         is_changing: own.is_some_and(|own| !is_settled(own) && !has_let_go && is_same_resource(r, own)),
-        let_go_at: retained.and_then(StackResource::timestamp).and_then(millis),
+        let_go_at: retained.and_then(StackResource::timestamp).and_then(instant),
         ..Standing::default()
     })
 }

@@ -1,7 +1,10 @@
 //! Final snapshots and automated backups of databases and caches, as leftovers.
 
+use std::time::Duration;
+
 use aws_smithy_types::DateTime;
 use ebb_catalog::copies::{BACKUPS, CACHE, CLUSTER, DATABASE, SERVERLESS_CACHE, WAREHOUSE};
+use ebb_model::Instant;
 use ebb_model::provider::standing::{Standing, Tags};
 
 use super::{missing, shared_with, tag};
@@ -13,7 +16,7 @@ const POLL: Duration = Duration::from_secs(2);
 /// What the description of a snapshot says.
 #[derive(Default)]
 struct DescribedSnapshot {
-    created_at: Option<Millis>,
+    created_at: Option<Instant>,
     status: String,
     tags: Tags,
     /// If the description does not have the tags.
@@ -25,7 +28,7 @@ impl DescribedSnapshot {
     /// Creates a description with this time and this status in lower case, without tags or accounts.
     fn new(created_at: Option<&DateTime>, status: Option<&str>) -> DescribedSnapshot {
         DescribedSnapshot {
-            created_at: created_at.and_then(millis),
+            created_at: created_at.and_then(instant),
             status: status.unwrap_or_default().to_lowercase(),
             ..DescribedSnapshot::default()
         }

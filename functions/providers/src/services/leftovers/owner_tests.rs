@@ -1,8 +1,8 @@
 //! When CloudFormation owns a leftover, and how Ebb reads the tags of one without a recorded ARN.
 
 use ebb_engine::stored::list::Entry;
-use ebb_model::Code;
 use ebb_model::cdkd::cloudformation_id::fingerprint;
+use ebb_model::{Code, Instant};
 use serde_json::json;
 
 use crate::testing::{Bench, Script};
@@ -112,7 +112,7 @@ async fn a_tree_has_its_root_and_the_siblings_that_answer() {
 #[tokio::test]
 async fn a_deleted_stack_tells_when_it_has_retained_the_same_resource() {
     for (found, status, expected) in [
-        ("AWS::EC2::VPC", "DELETE_SKIPPED", Some(86_400_000)),
+        ("AWS::EC2::VPC", "DELETE_SKIPPED", Some(Instant::from_secs(86_400))),
         ("AWS::EC2::VPC", "DELETE_COMPLETE", None),
         ("Custom::Lookup", "DELETE_SKIPPED", None),
     ] {

@@ -16,7 +16,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// Reads when the snapshot was started, for the comparison with its record.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
-    Ok(Current::created(find(r, cx).await?.start_time().and_then(millis)))
+    Ok(Current::created(find(r, cx).await?.start_time().and_then(instant)))
 }
 
 /// Reads the snapshot's tags, and the accounts with which it is shared.

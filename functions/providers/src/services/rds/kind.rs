@@ -1,6 +1,7 @@
 //! The differences between RDS, DocumentDB and Neptune, and between clusters and instances.
 
 use aws_sdk_rds::types::{DbCluster, DbInstance, Filter};
+use ebb_model::Instant;
 use ebb_model::provider::snapshot::keeps_backups;
 
 use crate::prelude::*;
@@ -19,7 +20,7 @@ const INSTANCE: DatabaseKind = DatabaseKind { cluster: false, ..CLUSTER };
 pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFault", "DBSnapshotAlreadyExists"];
 
 pub(super) struct Database {
-    pub(super) created_at: Option<Millis>,
+    pub(super) created_at: Option<Instant>,
     /// It stays the same when the database is renamed, and AWS never uses it again.
     pub(super) unique_id: Option<String>,
     pub(super) deleting: bool,
@@ -127,7 +128,7 @@ impl DatabaseKind {
 fn cluster(c: &DbCluster) -> Database {
     let members = c.db_cluster_members().iter().filter_map(|m| m.db_instance_identifier());
     Database {
-        created_at: c.cluster_create_time().and_then(millis),
+        created_at: c.cluster_create_time().and_then(instant),
         unique_id: c.db_cluster_resource_id().map(str::to_owned),
         deleting: c.status() == Some("deleting"),
         stopped: c.status() == Some("stopped"),
@@ -145,7 +146,7 @@ fn instance(i: &DbInstance) -> Database {
     let named = |id: Option<&str>| id.is_some_and(|id| !id.is_empty());
     let replicas = i.read_replica_db_instance_identifiers().iter().chain(i.read_replica_db_cluster_identifiers());
     Database {
-        created_at: i.instance_create_time().and_then(millis),
+        created_at: i.instance_create_time().and_then(instant),
         unique_id: i.dbi_resource_id().map(str::to_owned),
         deleting: i.db_instance_status() == Some("deleting"),
         stopped: i.db_instance_status() == Some("stopped"),

@@ -1,5 +1,5 @@
 use ebb_model::cdkd::state::{Origin, Proof, Remnant};
-use ebb_model::{Code, Progress};
+use ebb_model::{Code, Instant, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};
@@ -84,7 +84,7 @@ async fn the_date_of_a_bucket_is_its_proof() {
     async fn answer(script: Script) -> Result<Progress, ebb_model::DeleteError> {
         let mut bench = Bench::new("AWS::S3::Bucket", "photos", json!({}));
         let (origin, proof, logical_id) = (Origin::Journal, Proof::Needed { token: None }, "Photos".to_owned());
-        let recorded_at = Some(1_764_000_000_000);
+        let recorded_at = Some(Instant::from_millis(1_764_000_000_000));
         bench.resource.remnant =
             Some(Remnant { origin, logical_id, recorded_at, proof, owes_snapshot: false, is_readable: true });
         bench.next(script).await

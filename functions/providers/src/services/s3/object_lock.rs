@@ -2,6 +2,7 @@
 //! lists the locked versions, so Ebb asks for some of them.
 
 use aws_sdk_s3::types::{ObjectLockLegalHoldStatus, ObjectVersion};
+use ebb_model::Instant;
 use ebb_model::time::words;
 use futures::future::try_join_all;
 
@@ -29,7 +30,7 @@ pub(super) async fn blockers<'a>(bucket: &str, r: &Resource, cx: &Cx<'_>) -> Blo
 async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let page = cx.aws.s3().list_object_versions().bucket(bucket).expected_bucket_owner(&cx.run.account).send().await?;
     let mut versions = Vec::from_iter(page.versions());
-    versions.sort_by_key(|version| std::cmp::Reverse(version.last_modified().and_then(millis)));
+    versions.sort_by_key(|version| std::cmp::Reverse(version.last_modified().and_then(instant)));
     let locks =
         try_join_all(versions.iter().copied().take(ASKED).map(|version| lock(bucket, version, cx)).collect::<Vec<_>>()).await?;
     // A key can be personal data, so the message has none.
@@ -49,7 +50,7 @@ async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
 /// The greater lasts longer.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Lock {
-    Until(Millis),
+    Until(Instant),
     LegalHold,
 }
 
@@ -61,7 +62,7 @@ async fn lock(bucket: &str, version: &ObjectVersion, cx: &Cx<'_>) -> Result<Opti
         return Ok(Some(Lock::LegalHold));
     }
     let retention = s3.get_object_retention().bucket(bucket).key(key).version_id(id).send().await.ignore(UNLOCKED)?;
-    let until = retention.and_then(|found| millis(&found.retention?.retain_until_date?));
+    let until = retention.and_then(|found| instant(&found.retention?.retain_until_date?));
     Ok(until.filter(|&until| until > cx.clock.now()).map(Lock::Until))
 }
 

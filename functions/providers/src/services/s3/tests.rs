@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use ebb_model::{Code, ErrorKind, Preflight, Progress};
+use ebb_model::{Code, ErrorKind, Instant, Preflight, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -349,7 +349,7 @@ async fn a_locked_version_is_no_missing_right() {
 
 #[tokio::test]
 async fn beyond_the_versions_that_ebb_reads_the_date_of_the_bucket_shows_that_it_is_older() {
-    const JANUARY_2026: u64 = 1_767_225_600_000;
+    const JANUARY_2026: Instant = Instant::from_millis(1_767_225_600_000);
     for (has_more, created, is_older) in [(true, "2025-12-01", true), (true, "2026-01-02", false), (false, "2025-12-01", false)] {
         let listed = format!("<Bucket><Name>{NAME}</Name><CreationDate>{created}T00:00:00Z</CreationDate></Bucket>");
         let script = Script::answers_nothing()

@@ -1,4 +1,4 @@
-use ebb_model::{Code, ErrorKind, Progress, ProvisionedBy};
+use ebb_model::{Code, ErrorKind, Instant, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};
@@ -73,7 +73,7 @@ async fn a_schedule_that_was_created_after_the_deployment_is_not_deleted() {
     for (id, properties) in records {
         for (created, is_newer) in [(1_764_000_000, false), (1_764_900_000, true)] {
             let mut bench = schedule(id, properties.clone());
-            bench.deployed_at = 1_764_500_000_000;
+            bench.deployed_at = Instant::from_millis(1_764_500_000_000);
             let searched = |script: Script| match properties == json!({}) {
                 true => script.json(LIST, 200, listed(&[("nightly", "jobs")])),
                 false => script,

@@ -44,7 +44,7 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.servicediscovery().get_namespace().id(name_of(r, "namespace/", cx)?).send().await;
     let namespace = contents::unless_denied(found.map_err(Into::into), cx)?.and_then(|found| found.namespace);
-    Ok(Current::created(namespace.and_then(|namespace| millis(&namespace.create_date?))))
+    Ok(Current::created(namespace.and_then(|namespace| instant(&namespace.create_date?))))
 }
 
 /// The operation; `None` if AWS does not know it any more.

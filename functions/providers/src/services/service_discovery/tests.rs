@@ -1,5 +1,5 @@
 use ebb_model::provider::blockers::{Action, Course};
-use ebb_model::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Instant, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_passes};
@@ -288,7 +288,7 @@ async fn what_was_created_again_under_its_id_is_not_deleted() {
     let service = Bench::new("AWS::ServiceDiscovery::Service", "srv-1", json!({}));
     let namespaces = namespaces().into_iter().map(|(bench, _)| (bench, "Namespace"));
     for (mut bench, kind) in namespaces.chain([(service, "Service")]) {
-        bench.deployed_at = DEPLOYED * 1000;
+        bench.deployed_at = Instant::from_secs(DEPLOYED);
         let (get, delete) = (format!(".Get{kind}"), format!(".Delete{kind}"));
         let created = |at: u64| Script::new().json(&[get.as_str()], 200, json!({ kind: {"CreateDate": at} }));
         assert_eq!(bench.next(created(DEPLOYED + 600)).await.unwrap_err().reason, Code::CreatedAgain, "{kind}");

@@ -49,7 +49,7 @@ pub(super) async fn while_deleting(mut poll: Progress, r: &Resource, cx: &Cx<'_>
         return Ok(progress);
     }
     if let Progress::InProgress { context, .. } = &mut poll {
-        context.provider = Some(callback_context::with(cx, [(LISTED_AT, cx.clock.now().into())]));
+        context.provider = Some(callback_context::with(cx, [(LISTED_AT, serde_json::json!(cx.clock.now()))]));
     }
     Ok(poll)
 }

@@ -4,6 +4,8 @@
 mod next_input;
 mod obstacles;
 
+use std::time::Duration;
+
 use ebb_catalog::is_custom_resource;
 use ebb_engine::outcome::NextInput;
 use ebb_engine::stored::record::foreseen::Offer;
@@ -178,11 +180,11 @@ fn ids<'a>(obstacles: &[Obstacle<'a>]) -> impl Iterator<Item = &'a str> {
 /// Returns the step after a teardown in part, with how long AWS needs if a rule says so.
 fn when_to_continue(obstacles: &[Obstacle<'_>]) -> String {
     let wait = |obstacle: &Obstacle<'_>| match obstacle.row.remedy() {
-        Some(Remedy::Wait(seconds)) => Some(u64::from(seconds) * 1000),
+        Some(Remedy::Wait(seconds)) => Some(Duration::from_secs(seconds.into())),
         _ => None,
     };
     let waits = Vec::from_iter(obstacles.iter().filter_map(wait));
-    match waits.iter().max().map(|ms| words::duration(*ms)) {
+    match waits.iter().max().map(|wait| words::duration(*wait)) {
         None => RunResult::Partial.next_step().to_owned(),
         Some(longest) if waits.len() == obstacles.len() => format!("AWS needs more time: wait {longest}, then start again"),
         Some(longest) => format!("fix the problems that the report lists and give AWS {longest}, then start again"),

@@ -2,6 +2,7 @@
 
 use ebb_api::finished::Finished;
 use ebb_engine::migrate::testing::released;
+use ebb_model::Instant;
 use serde_json::{Value, json};
 
 use super::parsed;
@@ -22,7 +23,7 @@ fn an_ended_execution_of_every_release_is_read_with_its_result() {
             output: execution.get("output").map(Value::to_string),
             error: execution["error"].as_str().map(str::to_owned),
             cause: execution.get("cause").map(Value::to_string),
-            started_at: 1,
+            started_at: Instant::from_millis(1),
         };
         let then = execution.get("output").unwrap_or(&execution["cause"]);
         let today = notification(&finished, "ebb").unwrap().detail;

@@ -14,8 +14,8 @@ use ebb_engine::stored::record::RECORD_VERSION;
 use ebb_engine::sweep::Selection;
 use ebb_engine::sweep::summary::{REPORT_VERSION, SweepReport};
 use ebb_engine::{RunRecord, sweep};
-use ebb_model::json;
 use ebb_model::json::items;
+use ebb_model::{Instant, json};
 use serde_json::Value;
 
 use crate::tests::schemas::schema;
@@ -30,7 +30,7 @@ struct Form {
 
 fn forms() -> [Form; 8] {
     let version = |object: Value| object["version"].as_u64().unwrap();
-    let (kept, list) = (serde_json::json!(Kept::new(0, "", "", 0)), serde_json::json!(List::default()));
+    let (kept, list) = (serde_json::json!(Kept::new(Instant::EPOCH, "", "", Instant::EPOCH)), serde_json::json!(List::default()));
     [
         Form { name: "run-record", version: RECORD_VERSION, schema: schema::<RunRecord>(), key: "/ebb/runs/" },
         Form { name: "selection", version: sweep::RECORD_VERSION, schema: schema::<Selection>(), key: "/selection.json" },

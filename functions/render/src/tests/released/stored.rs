@@ -14,7 +14,7 @@ use ebb_engine::sweep::failures::Failures;
 use ebb_engine::sweep::plan::SweepPlan;
 use ebb_engine::{RunRecord, Status, TaskResult, migrate};
 use ebb_model::provider::progress::Protection;
-use ebb_model::{Code, Preflight, Reason, RunResult};
+use ebb_model::{Code, Instant, Preflight, Reason, RunResult};
 use serde_json::{Value, json};
 
 use super::{at, leaves, parsed};
@@ -118,11 +118,14 @@ fn what_cfb42a1_records_during_a_run_is_converted() {
     }));
     (old["quietAt"], old["refusal"]) = (json!(5), json!({"ending": "LockLost", "message": "it was taken"}));
     let record = open(&old);
-    assert_eq!((record.record_version, record.segment, record.drain_until), (RECORD_VERSION, 1, 5));
+    assert_eq!((record.record_version, record.segment, record.drain_until), (RECORD_VERSION, 1, Instant::from_millis(5)));
     assert_eq!(record.run_error, Some(RunResult::LockLost.because("it was taken")));
 
     let db = &record.resources["S/Db"];
-    assert_eq!((db.status, db.delete.next_poll_at, &db.check.result), (Status::InProgress, 9, &Some(Preflight::Clear)));
+    assert_eq!(
+        (db.status, db.delete.next_poll_at, &db.check.result),
+        (Status::InProgress, Instant::from_millis(9), &Some(Preflight::Clear))
+    );
     assert_eq!((&db.reason, db.message.as_deref()), (&Some(Reason::aws("Throttling")), Some("slow down")));
     assert!(db.delete.callback_context.is_unprotected());
     assert_eq!(db.delete.callback_context.provider, Some(memo));

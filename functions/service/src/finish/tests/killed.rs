@@ -21,7 +21,7 @@ async fn if_finish_is_killed_at_any_point_the_next_call_completes_it() {
             let first = fixture.stored().unwrap().ended;
             if by_keeper {
                 fixture.close().await.unwrap();
-                fixture.wait(75_000).await;
+                fixture.wait(Duration::from_secs(75)).await;
             }
             let answer = fixture.finish().await.unwrap();
             let what = format!("killed after {call_limit} of {calls} calls, keeper {by_keeper}");
@@ -48,7 +48,7 @@ async fn if_finish_of_a_partial_run_is_killed_the_state_keeps_the_resources_that
         assert!(tokio::time::timeout(Duration::from_secs(60), fixture.finish()).await.is_err());
         fixture.bucket.rules.answer_only(None);
         fixture.close().await.unwrap();
-        fixture.wait(75_000).await;
+        fixture.wait(Duration::from_secs(75)).await;
         let answer = fixture.finish().await.unwrap();
         assert_eq!((&answer["next"], &answer["error"]), (&json!("fail"), &json!("Partial")), "killed after {call_limit}");
         assert_eq!(fixture.body(&key("S").state()), Some(kept.clone()), "killed after {call_limit}");

@@ -7,7 +7,9 @@ use ebb_engine::migrate;
 use ebb_engine::stored::list::Entry;
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::stored::record::LogGroup;
+use ebb_model::Instant;
 use ebb_model::request::OnlyLeftovers;
+use ebb_model::time::days;
 use ebb_store::marks;
 
 use super::*;
@@ -38,7 +40,7 @@ async fn wherever_finish_is_killed_a_state_or_the_list_has_each_retained_resourc
         }
         fixture.bucket.rules.answer_only(None);
         fixture.close().await.unwrap();
-        fixture.wait(75_000).await;
+        fixture.wait(Duration::from_secs(75)).await;
         fixture.finish().await.unwrap();
         assert_eq!(listed(&fixture), ["S/Queue", "S~Child/Topic"], "killed after {call_limit}");
     }
@@ -52,7 +54,7 @@ async fn a_stopped_run_lists_what_its_deletes_have_left() {
         record.traces.log_groups.insert("/aws/lambda/f".into(), group);
     });
     fixture.close().await.unwrap();
-    fixture.wait(75_000).await;
+    fixture.wait(Duration::from_secs(75)).await;
     fixture.finish().await.unwrap();
     assert_eq!((ended(&fixture), listed(&fixture)), (RunResult::Interrupted, vec!["S/Queue".to_owned()]));
 }
@@ -136,11 +138,11 @@ async fn what_an_abandoned_run_has_left_is_new_when_it_is_listed_and_later_entri
     let entry = json!({"kind": "retained", "id": "S/Queue", "type": "AWS::RDS::DBInstance", "why": "", "leftAt": 1, "runId": "later",
         "physicalId": fixture.stored().unwrap().resources["S/Queue"].physical_id});
     fixture.put(&key("S").leftovers(), &json!({"version": 3, "entries": [entry]}).to_string());
-    fixture.wait(30 * 86_400_000).await;
+    fixture.wait(days(30)).await;
     let now = fixture.deps.services.clock.now();
     finish_as_next_teardown(&fixture).await;
     let list = migrate::leftovers(fixture.body(&key("S").leftovers()).unwrap().as_bytes()).unwrap();
-    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.left_at)), [1, now]);
+    assert_eq!(Vec::from_iter(list.entries.iter().map(|entry| entry.left_at)), [Instant::from_millis(1), now]);
     assert_eq!(fixture.deps.services.clock.now(), now, "it does not wait for a lock that is not its own");
 }
 

@@ -6,6 +6,7 @@ mod passing_errors;
 mod stale_objects;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use ebb_engine::stored::record::StateDigests;
 use ebb_engine::{ResourceRecord, Status, TaskOutcome, TaskResult};
@@ -214,7 +215,7 @@ async fn after_a_stopped_run_the_state_keeps_resources_whose_delete_has_not_ende
         set(record, "S/Child", Status::Waiting, Code::Blocked);
     });
     fixture.close().await.unwrap();
-    fixture.wait(75_000).await;
+    fixture.wait(Duration::from_secs(75)).await;
     let answer = fixture.finish().await.unwrap();
     assert_eq!((&answer["error"], &answer["output"]["exitCode"]), (&json!("Interrupted"), &json!(130)));
     let root = fixture.body(&key("S").state()).unwrap();
@@ -258,7 +259,7 @@ async fn if_one_lock_is_lost_no_file_of_the_stacks_is_changed() {
 async fn after_the_lock_has_expired_the_state_is_not_settled() {
     let fixture = prepare(|_| {});
     fixture.close().await.unwrap();
-    fixture.wait(6 * 60_000).await;
+    fixture.wait(Duration::from_mins(6)).await;
     let answer = fixture.finish().await.unwrap();
     assert_eq!(answer["error"], "LockLost");
     assert!(has(&fixture, &key("S").state()) && has(&fixture, &key("S~Child").state()));
@@ -374,7 +375,7 @@ async fn a_deletion_protection_that_was_not_switched_on_again_is_reported() {
         });
         if stopped {
             fixture.close().await.unwrap();
-            fixture.wait(75_000).await;
+            fixture.wait(Duration::from_secs(75)).await;
         }
         fixture.finish().await.unwrap();
         let what = "this run switched its deletion protection off and did not switch it on again";

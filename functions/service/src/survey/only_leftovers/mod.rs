@@ -23,7 +23,7 @@ use ebb_engine::waves::LeftoverFate;
 use ebb_engine::{Graph, Guardrails, Node, RunRecord, waves};
 use ebb_model::cdkd::keys::needed_key;
 use ebb_model::id::nesting;
-use ebb_model::{Code, Millis, RequestOption, ResourceId, Result, Run, RunResult, StackKey, text};
+use ebb_model::{Code, Instant, RequestOption, ResourceId, Result, Run, RunResult, StackKey, text};
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::leftovers::{adoptable, saved_rows};
 use ebb_store::marks::retained;
@@ -203,7 +203,7 @@ async fn judged(at: Neighbourhood<'_>, mut choice: ChosenLeftovers, lives: Lives
 }
 
 /// The first record of a run with this survey, before AWS is asked.
-pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord, Graph) {
+pub(crate) fn first_record(run: &Run, survey: Survey, now: Instant) -> (RunRecord, Graph) {
     (record_for(run, &survey.graph, survey.choice, &survey.found.verdict, now), survey.graph)
 }
 
@@ -212,7 +212,7 @@ pub(crate) fn record_for(
     graph: &Graph,
     choice: Option<ChosenLeftovers>,
     neighbours: &NeighbourVerdict,
-    now: Millis,
+    now: Instant,
 ) -> RunRecord {
     let mut record = waves::begin(run.clone(), graph, BTreeMap::new(), Vec::new(), now);
     Evidence { choice, ..Evidence::from_neighbours(neighbours) }.apply(&mut record, graph);

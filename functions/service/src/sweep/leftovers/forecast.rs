@@ -11,7 +11,7 @@ use ebb_engine::sweep::select::{Earlier, Excluded, Forecast};
 use ebb_engine::sweep::{Losses, Tree, losses_of_leftovers};
 use ebb_engine::waves::{LeftoverFate, LeftoverFates, expect_last_answers, leftover_fates, leftovers_that_may_go};
 use ebb_engine::{Graph, RunRecord};
-use ebb_model::{Millis, Result, StackKey, StackRef};
+use ebb_model::{Instant, Result, StackKey, StackRef};
 use ebb_store::at_once;
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::leftovers::check_stack;
@@ -34,7 +34,7 @@ pub(super) struct Forecasts {
 /// The place of a list in the order in which a sweep takes them. Deletes can only move a list back.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Turn {
-    rank: (Option<Millis>, Option<Millis>),
+    rank: (Option<Instant>, Option<Instant>),
     /// S3 lists by this key.
     key: String,
     pub(crate) stack: StackRef,

@@ -25,7 +25,7 @@ use ebb_engine::sweep::summary::LocationOutcome;
 use ebb_engine::sweep::terms::Term;
 use ebb_engine::sweep::{BucketLocation, Location, Sweep, Tree};
 use ebb_engine::waves::LeftoverFates;
-use ebb_model::{Bucket, Millis, Refusal, Result, Run, RunError, Scope, StackRef};
+use ebb_model::{Bucket, Refusal, Result, Run, RunError, Scope, StackRef};
 use ebb_store::at_once;
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::leftovers::still_left::StillLeft;
@@ -73,7 +73,7 @@ struct ListOfStack {
 }
 
 /// Gives a choice among leftovers up before Lambda would. What it has noted so far stays valid, as after a crash.
-pub(crate) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future<Output = Result<T>>) -> Result<T> {
+pub(crate) async fn in_time<T>(sweep: &Sweep, spent: Duration, choice: impl Future<Output = Result<T>>) -> Result<T> {
     if sweep.scope() == Scope::Stack {
         return choice.await;
     }
@@ -85,7 +85,7 @@ pub(crate) async fn in_time<T>(sweep: &Sweep, spent: Millis, choice: impl Future
             LONGEST_CHOICE.as_secs()
         )))
     };
-    tokio::time::timeout(LONGEST_CHOICE.saturating_sub(Duration::from_millis(spent)), choice).await.unwrap_or_else(too_long)
+    tokio::time::timeout(LONGEST_CHOICE.saturating_sub(spent), choice).await.unwrap_or_else(too_long)
 }
 
 /// Yields, so that a timeout can end the choice. A timeout ends only work that waits, and a list whose objects are all in memory

@@ -1,7 +1,10 @@
 //! A preview with a key, a bucket and a table with a fixed name is torn down. Ten days later, a push fails at that name.
 
+use std::time::Duration;
+
 use ebb_engine::restore::ways_back::{LastPush, WaysBack};
 use ebb_engine::stored::list::{Kind, LeftBy, List};
+use ebb_model::Instant;
 use ebb_model::cdkd::history::TriedCreate;
 use ebb_model::text::iso;
 use ebb_render::restore::check::{known_data, other_data};
@@ -34,7 +37,7 @@ impl Preview {
 
     async fn pushed(&self, push: &RecordedHistory) {
         push.write_to(&self.fixture.bucket.memory);
-        self.fixture.wait(push.ended_at() + 10_000 - self.fixture.deps.services.clock.now()).await;
+        self.fixture.wait(push.ended_at() + Duration::from_secs(10) - self.fixture.deps.services.clock.now()).await;
     }
 
     async fn ways_back(&self) -> WaysBack {
@@ -45,7 +48,10 @@ impl Preview {
         let Fixture { bucket, deps, .. } = &self.fixture;
         let forecaster = Forecaster { services: &deps.services, guardrails: &installation.deps.guardrails, index: &deps.index };
         let list = leftovers::read(&bucket.memory, &self.key()).await.unwrap();
-        let run = Run { timestamp: deps.services.clock.now() + HOUR, ..run(&self.stack, REGION, json!({"dryRun": true})) };
+        let run = Run {
+            timestamp: deps.services.clock.now() + Duration::from_hours(1),
+            ..run(&self.stack, REGION, json!({"dryRun": true}))
+        };
         forecaster.ways_back(&bucket.memory, &run, &list, &list.entries, true).await.unwrap()
     }
 
@@ -69,7 +75,7 @@ impl Preview {
         other_data(&self.ways_back().await, known).unwrap()
     }
 
-    async fn tidy_before(&mut self, time: u64) {
+    async fn tidy_before(&mut self, time: Instant) {
         self.tear_down(json!({"onlyLeftovers": iso(time), "deleteData": true, "deleteRetained": true})).await;
     }
 }
@@ -137,7 +143,7 @@ async fn the_push_restarts_the_time_to_undo_also_once_its_journal_is_gone() {
         if is_torn_down {
             preview.tear_down(json!({})).await;
         }
-        preview.tidy_before(push.ended_at() - HOUR).await;
+        preview.tidy_before(push.ended_at() - Duration::from_hours(1)).await;
         assert_eq!(preview.aws, push.aws, "{is_torn_down}");
         preview.tidy_before(preview.fixture.deps.services.clock.now()).await;
         assert!(!preview.has(TABLE) && !preview.has(BUCKET), "{is_torn_down}");
@@ -309,7 +315,7 @@ async fn after_a_success_only_a_failure_at_the_name_puts_it_in_the_way() {
         }
         preview.pushed(&push).await;
         let events = push.versions.iter().rfind(|version| version.key.ends_with(".jsonl")).unwrap().body.clone().unwrap();
-        let before = preview.key().events(&run_id(ARN, push.ended_at() - HOUR));
+        let before = preview.key().events(&run_id(ARN, push.ended_at() - Duration::from_hours(1)));
         preview.fixture.bucket.memory.raw_put(&before, events.replace(r#""result":"FAILED""#, r#""result":"SUCCEEDED""#));
         assert_eq!(preview.ways_back().await.without_data.is_some(), is_at_name);
     }
@@ -383,7 +389,7 @@ async fn data_that_a_sweep_of_leftovers_has_deleted_comes_back_empty() {
     assert_eq!(ways.for_restore.unwrap().empty, Some(Vec::new()));
     assert_eq!(ways.with_data.unwrap().restored, ["key Key", "table Legacy", "bucket Uploads"]);
 
-    preview.tidy_before(preview.fixture.deps.services.clock.now() + 1).await;
+    preview.tidy_before(preview.fixture.deps.services.clock.now() + Duration::from_millis(1)).await;
     let ways = preview.ways_back().await;
     assert_eq!(ways.for_restore.unwrap().empty.unwrap(), ["table Legacy", "bucket Uploads"]);
 }

@@ -1,5 +1,7 @@
 //! What deletes the entry of a candidate, and what ends it.
 
+use std::time::Duration;
+
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::Request;
@@ -142,7 +144,7 @@ async fn an_entry_ends_when_another_stack_records_its_resource() {
     let table = preview.entry(TABLE).await;
     let imported = crate::tests::scene::row(TABLE, &table.physical_id, json!({"BillingMode": "PAY_PER_REQUEST"}), &[]);
     crate::tests::scene::deploy(&preview.fixture, "Rescue", json!({"Table": imported}));
-    preview.fixture.bucket.memory.written_at(table.left_at + HOUR);
+    preview.fixture.bucket.memory.written_at(table.left_at + Duration::from_hours(1));
     preview.delete_leftovers(all_options(), &[&table]).await;
     assert!(preview.has(TABLE) && preview.has(KEY));
     assert_eq!(Vec::from_iter(preview.list().await.iter().map(|entry| entry.resource_type.clone())), [KEY]);

@@ -1,9 +1,11 @@
 //! What a failed deployment has created, and its rollback has retained.
 
+use std::time::Duration;
+
 use super::*;
 
 /// The group is made just before the first state is written.
-async fn tidied(history: RecordedHistory, age_of_group: Option<u64>) -> Preview {
+async fn tidied(history: RecordedHistory, age_of_group: Option<Duration>) -> Preview {
     let first = history.versions.iter().map(|version| version.at).min().unwrap();
     let mut preview = Preview { created_at: age_of_group.map(|age| first - age), ..Preview::from_history(history).await };
     preview.tear_down(all_options()).await;
@@ -16,13 +18,13 @@ async fn tidied(history: RecordedHistory, age_of_group: Option<u64>) -> Preview 
 
 #[tokio::test(start_paused = true)]
 async fn its_keys_and_its_log_group_go_like_retained_ones() {
-    let preview = tidied(RecordedHistory::read("failed-twice").unwrap(), Some(0)).await;
+    let preview = tidied(RecordedHistory::read("failed-twice").unwrap(), Some(Duration::ZERO)).await;
     assert!(preview.aws.is_empty(), "{:?}", preview.aws);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_log_group_that_aws_does_not_date_within_the_deployment_needs_a_confirmation() {
-    for age in [None, Some(HOUR)] {
+    for age in [None, Some(Duration::from_hours(1))] {
         let mut preview = tidied(RecordedHistory::read("failed-twice").unwrap(), age).await;
         assert!(preview.has(LOG_GROUP) && !preview.has(KEY), "{age:?}");
         let group = preview.entry(LOG_GROUP).await;
@@ -37,7 +39,7 @@ async fn they_stay_without_the_events_or_without_a_whole_record() {
         let mut history = RecordedHistory::read("failed-twice").unwrap();
         let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
         history.versions.retain(|version| !version.key.contains(lost) || version.body == state.body);
-        assert_eq!(tidied(history, Some(0)).await.aws.len(), 3, "{lost}");
+        assert_eq!(tidied(history, Some(Duration::ZERO)).await.aws.len(), 3, "{lost}");
     }
 }
 
@@ -73,7 +75,7 @@ async fn the_orphans_of_a_state_end_like_those_of_a_history() {
         assert!(states_of(&forms[1]).last().unwrap()["orphans"].is_array(), "{name}");
         let mut ends = Vec::new();
         for history in forms {
-            let mut preview = tidied(history, Some(0)).await;
+            let mut preview = tidied(history, Some(Duration::ZERO)).await;
             let mut left = preview.list().await;
             left.retain(|entry| entry.kind != ebb_engine::stored::list::Kind::PendingDeletion);
             // The recordings have other IDs, and today's cdkd gives each try a table of its own.
@@ -108,7 +110,7 @@ async fn a_key_stays_an_orphan_of_its_rollback_in_the_states_of_later_days() {
     let mut history = RecordedHistory::of_today("failed-twice");
     let state = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
     for days in [1, 2] {
-        history.versions.push(ebb_testing::RecordedVersion { at: state.at + days * 24 * HOUR, ..state.clone() });
+        history.versions.push(ebb_testing::RecordedVersion { at: state.at + ebb_model::time::days(days), ..state.clone() });
     }
-    assert!(tidied(history, Some(0)).await.aws.is_empty());
+    assert!(tidied(history, Some(Duration::ZERO)).await.aws.is_empty());
 }

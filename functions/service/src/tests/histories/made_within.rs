@@ -1,6 +1,7 @@
 //! With `madeWithin`, a run for leftovers deletes what the deployments of a pull request have made, and nothing else.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_engine::leftovers::remains::{Standing, sort_remains};
 use ebb_model::request::MadeWithin;
@@ -32,7 +33,10 @@ impl Closed {
     }
 
     async fn from_history(history: RecordedHistory, teardown: Value) -> Closed {
-        let within = MadeWithin { from: history.versions[0].at - HOUR, until: history.ended_at() + HOUR };
+        let within = MadeWithin {
+            from: history.versions[0].at - Duration::from_hours(1),
+            until: history.ended_at() + Duration::from_hours(1),
+        };
         let mut preview = Preview::from_history(history).await;
         preview.tear_down(teardown).await;
         Closed { preview, within }
@@ -125,8 +129,8 @@ async fn deletion_protection_does_not_stop_the_delete_of_a_renamed_table() {
 async fn what_was_made_too_early_or_deployed_too_late_stays_as_it_is() {
     let history = RecordedHistory::read("renamed").unwrap();
     let first_end = history.versions.iter().find(|version| version.key.ends_with(".jsonl")).unwrap().at;
-    let (start, end) = (history.versions[0].at - HOUR, history.ended_at() + HOUR);
-    for (from, until) in [(end, end + HOUR), (start - HOUR, start), (start, first_end)] {
+    let (start, end) = (history.versions[0].at - Duration::from_hours(1), history.ended_at() + Duration::from_hours(1));
+    for (from, until) in [(end, end + Duration::from_hours(1)), (start - Duration::from_hours(1), start), (start, first_end)] {
         let mut closed = Closed::after("renamed", json!({})).await;
         let (own, aws, list) = (closed.within, closed.preview.aws.clone(), closed.preview.list().await);
         closed.within = MadeWithin { from, until };
@@ -142,12 +146,13 @@ async fn what_was_made_too_early_or_deployed_too_late_stays_as_it_is() {
 #[tokio::test(start_paused = true)]
 async fn an_earlier_stack_of_the_same_name_keeps_its_entries_in_a_shared_list() {
     let [first, second] = RecordedHistory::read("second-life").unwrap().around_destroy();
-    let within = MadeWithin { from: second.versions[0].at - HOUR, until: second.ended_at() + HOUR };
+    let within =
+        MadeWithin { from: second.versions[0].at - Duration::from_hours(1), until: second.ended_at() + Duration::from_hours(1) };
     let mut preview = Preview::from_history(first).await;
     preview.tear_down(json!({})).await;
     let old = preview.list().await;
     second.write_to(&preview.fixture.bucket.memory);
-    preview.fixture.wait(second.ended_at() + 10_000 - preview.fixture.deps.services.clock.now()).await;
+    preview.fixture.wait(second.ended_at() + Duration::from_secs(10) - preview.fixture.deps.services.clock.now()).await;
     preview.tear_down(json!({})).await;
     let mut closed = Closed { preview, within };
     assert!(closed.preview.has(BUCKET));
@@ -208,7 +213,7 @@ async fn a_table_that_an_update_has_brought_goes_only_when_the_date_of_aws_has_p
     let list = closed.preview.list().await;
     let new = list.iter().find(|entry| entry.physical_id == "replaced-ordersa9b65338-v2").unwrap();
     assert!(closed.preview.exists(&new.physical_id));
-    assert!(!new.is_dated_within(closed.within, Some(closed.within.from + 1)));
+    assert!(!new.is_dated_within(closed.within, Some(closed.within.from + Duration::from_millis(1))));
     assert_eq!(closed.survivors().await, [""; 0]);
 }
 
@@ -226,7 +231,12 @@ async fn after_many_pushes_the_proof_is_left_to_the_date_of_aws() {
     let closed = Closed::after("replaced-late", json!({})).await;
     let list = closed.preview.list().await;
     let old = list.iter().find(|entry| entry.facts.was_candidate).unwrap();
-    let dates = [None, Some(closed.within.from - 1), Some(closed.within.from + 1), Some(closed.within.until)];
+    let dates = [
+        None,
+        Some(closed.within.from - Duration::from_millis(1)),
+        Some(closed.within.from + Duration::from_millis(1)),
+        Some(closed.within.until),
+    ];
     assert_eq!(dates.map(|at| old.is_dated_within(closed.within, at)), [false, false, true, false]);
 }
 
@@ -273,7 +283,7 @@ async fn a_log_group_that_aws_has_made_follows_its_function() {
     let list = closed.preview.list().await;
     assert_eq!(list.len(), 3);
     for group in list {
-        let dates = [closed.within.from - 1, closed.within.until + 1];
+        let dates = [closed.within.from - Duration::from_millis(1), closed.within.until + Duration::from_millis(1)];
         assert_eq!(dates.map(|at| group.is_dated_within(closed.within, Some(at))), [false, true], "{group:?}");
     }
 }

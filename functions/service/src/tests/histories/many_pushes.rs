@@ -1,6 +1,7 @@
 //! Stacks that live for months. Each push repeats the versions that cdkd has written for the update in the history `updated`.
 
 use std::ops::Range;
+use std::time::Duration;
 
 use ebb_testing::RecordedVersion;
 
@@ -45,7 +46,7 @@ fn pushed(pushes: u64, nested: &[&str], with_table: Range<u64>) -> RecordedHisto
             }
             for (second, row) in (0..).zip(&update) {
                 state["resources"]["Flag"] = row.clone();
-                let at = end - (pushes - push) * HOUR + second * 1000;
+                let at = end - Duration::from_hours(pushes - push) + Duration::from_secs(second);
                 history.versions.push(RecordedVersion { key: key.clone(), at, body: Some(state.to_string()) });
             }
         }

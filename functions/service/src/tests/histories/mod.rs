@@ -10,13 +10,15 @@ mod rule;
 mod saved_buckets;
 mod without_state;
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::stored::list::Entry;
 use ebb_engine::stored::record::OtherCopies;
 use ebb_engine::{RunRecord, Task, TaskOutcome, TaskResult};
 use ebb_model::id::execution::run_id;
-use ebb_model::{Code, Preflight, Run, StackKey};
+use ebb_model::{Code, Instant, Preflight, Run, StackKey};
 use ebb_store::{leftovers, lock, marks};
 use ebb_testing::RecordedHistory;
 use serde_json::{Value, json};
@@ -26,7 +28,6 @@ use crate::testing::{ARN, Fixture, Segment, T, run};
 
 const KEY: &str = "AWS::KMS::Key";
 const LOG_GROUP: &str = "AWS::Logs::LogGroup";
-const HOUR: u64 = 3_600_000;
 
 struct Preview {
     fixture: Fixture,
@@ -41,7 +42,7 @@ struct Preview {
     /// This type has deletion protection.
     protected: &'static str,
     /// The date that AWS gives for a candidate.
-    created_at: Option<u64>,
+    created_at: Option<Instant>,
 }
 
 fn all_options() -> Value {
@@ -62,7 +63,7 @@ impl Preview {
     async fn from_history(history: RecordedHistory) -> Preview {
         let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         history.write_to(&fixture.bucket.memory);
-        fixture.wait(history.ended_at() + 10_000 - T).await;
+        fixture.wait(history.ended_at() + Duration::from_secs(10) - T).await;
         Preview {
             fixture,
             stack: history.stack,
@@ -112,7 +113,7 @@ impl Preview {
     }
 
     async fn run(&mut self, run: Run) -> RunRecord {
-        self.fixture.wait(2 * HOUR).await;
+        self.fixture.wait(Duration::from_hours(2)).await;
         let now = self.fixture.deps.services.clock.now();
         let run = Run { run_id: run_id(ARN, now), timestamp: now, ..run };
         if !run.dry_run {
@@ -130,7 +131,7 @@ impl Preview {
             if answer.next == PlanNext::Finish {
                 return record;
             }
-            self.fixture.wait(answer.seconds.unwrap_or_default() * 1000).await;
+            self.fixture.wait(Duration::from_secs(answer.seconds.unwrap_or_default())).await;
             request.step = answer.step;
             request.results.clear();
             for task in &answer.tasks {

@@ -1,5 +1,7 @@
 //! A first deployment that was cancelled is a stack.
 
+use std::time::Duration;
+
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_model::RunResult;
 use ebb_store::cdkd::state_file::from_journal;
@@ -36,7 +38,7 @@ async fn it_has_no_plan_while_its_deployment_may_still_run() {
     let preview = Preview::after("first-cancelled").await;
     let request = json!({"stack": "FirstCancelled", "dryRun": true, "ifExists": true});
     assert_eq!(preview.fixture.check(request.clone()).await.output.unwrap()["refusal"], "FirstDeployment");
-    preview.fixture.wait(HOUR).await;
+    preview.fixture.wait(Duration::from_hours(1)).await;
     let answer = preview.fixture.check(request).await;
     assert!(answer.next != CheckNext::Answer && answer.first_plan.is_some(), "{answer:?}");
 }
@@ -52,7 +54,7 @@ async fn neither_a_refused_teardown_nor_an_unlock_hides_it() {
     let preview = Preview::after("first-cancelled").await;
     let other = RecordedHistory::read("rolled-back").unwrap().versions.into_iter().find(|it| it.key.ends_with("/index.json"));
     preview.fixture.put(&preview.key().events_index(), &other.unwrap().body.unwrap());
-    preview.fixture.wait(HOUR).await;
+    preview.fixture.wait(Duration::from_hours(1)).await;
     from_journal::stay_unfinished(&preview.fixture.bucket.memory, &preview.key().lock()).await.unwrap();
     preview.fixture.bucket.memory.raw_delete(&preview.key().lock());
     assert_eq!(stacks(&preview).await, ["FirstCancelled"]);
@@ -74,7 +76,7 @@ async fn the_daily_cleaning_leaves_its_events() {
     let preview = Preview::after("first-cancelled").await;
     let Fixture { bucket, deps, .. } = &preview.fixture;
     bucket.memory.raw_delete(&preview.key().lock());
-    preview.fixture.wait(72 * HOUR).await;
+    preview.fixture.wait(Duration::from_hours(72)).await;
     ebb_store::clean_up::delete_old(&bucket.memory, &*deps.services.clock, "cdkd", 1).await;
     assert_eq!(stacks(&preview).await, ["FirstCancelled"]);
 }
@@ -84,7 +86,7 @@ async fn a_denial_of_its_events_is_no_silent_success() {
     let preview = Preview::after("first-cancelled").await;
     let events = preview.fixture.everything().into_iter().map(|(key, _)| key).find(|key| key.ends_with(".jsonl")).unwrap();
     preview.fixture.fail(format!("GET {events}"), 999, ebb_model::BucketErrorKind::Denied);
-    preview.fixture.wait(HOUR).await;
+    preview.fixture.wait(Duration::from_hours(1)).await;
     let answer = preview.fixture.check(json!({"stack": "FirstCancelled", "dryRun": true, "ifExists": true})).await;
     assert!(answer.output.unwrap()["warnings"].to_string().contains("may not read all of cdkd's deployment events"));
 }

@@ -1,5 +1,7 @@
 //! Tests which needs a teardown writes down, and that every mark of a need is read by one rule.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::{Status, Task, TaskOutcome, TaskResult};
 use ebb_model::cdkd::keys::needed_key;
@@ -109,7 +111,7 @@ async fn an_old_key_stays_with_a_table_that_a_neighbour_begins_to_use_during_the
         leave_table(&fixture, "Orders", KEY).await;
         deploy(&fixture, "B", json!({"Key": key(KEY), "Table": table("Orders", NEW_KEY)}));
         let deploy_app = async || {
-            fixture.wait(10_000).await;
+            fixture.wait(Duration::from_secs(10)).await;
             let variables = json!({"Environment": {"Variables": {"TABLE_NAME": used}}});
             deploy(&fixture, "App", json!({"Api": row("AWS::Lambda::Function", "api", variables, &[])}));
         };

@@ -1,5 +1,7 @@
 //! The one rule for a log group that the stack does not record.
 
+use std::time::Duration;
+
 use super::*;
 
 const OWN: &str = "/aws/lambda/api";
@@ -77,8 +79,8 @@ async fn the_state_that_has_left_a_group_does_not_end_its_entry_but_a_later_one_
     let fixture = fixture();
     let resources = json!({"Fn": function("api", OWN)});
     live_once(&fixture, resources.clone()).await;
-    fixture.wait(5_000).await;
-    for (deployed_at, entries) in [(1, 1), (fixture.deps.services.clock.now(), 0)] {
+    fixture.wait(Duration::from_secs(5)).await;
+    for (deployed_at, entries) in [(Instant::from_millis(1), 1), (fixture.deps.services.clock.now(), 0)] {
         let state = json!({"version": 11, "resources": resources, "lastModified": deployed_at});
         fixture.put(&format!("cdkd/S/{REGION}/state.json"), &state.to_string());
         assert!(tidy(&fixture, no_options()).await.waves.is_empty());

@@ -1,8 +1,10 @@
 //! Teardowns with `onlyLeftovers`, after whole teardowns that leave something.
 
+use std::time::Duration;
+
 use ebb_api::payload::PlanNext;
 use ebb_engine::{RunRecord, Status, TaskMode, TaskOutcome, TaskResult, migrate};
-use ebb_model::{BucketErrorKind, Code, Preflight, RunResult};
+use ebb_model::{BucketErrorKind, Code, Instant, Preflight, RunResult};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deploy, row, tear_down};
@@ -81,11 +83,11 @@ impl Ended {
 }
 
 async fn tidy_with(fixture: &Fixture, stack: &str, options: Value, aws: Aws<'_>, mut on_wave: impl FnMut(&[String])) -> Ended {
-    fixture.wait(1).await;
+    fixture.wait(Duration::from_millis(1)).await;
     let mut run = run(stack, REGION, options.clone());
     let list = |name: &str| serde_json::from_value(options[name].clone()).unwrap_or_default();
     (run.denied_options, run.retain_resources) = (list("deniedOptions"), list("retainResources"));
-    run.run_id = format!("{}-{}", run.run_id, fixture.deps.services.clock.now());
+    run.run_id = format!("{}-{}", run.run_id, fixture.deps.services.clock.now().as_millis());
     fixture.put_lock(&run.key(), &run, None);
     let (mut segment, mut waves) = (Segment::new(fixture, run.clone()), Vec::new());
     for _ in 0..30 {
@@ -179,7 +181,7 @@ async fn an_adopted_bucket_stays_with_the_keys_of_all_its_lives_also_after_it_ha
     live_once(&fixture, life(KEYS[1])).await;
     deploy(&fixture, "S", json!({"Files": retained(row("AWS::S3::Bucket", BUCKET, json!({}), &[]))}));
     let state = fixture.object("cdkd/S/us-east-1/state.json");
-    fixture.bucket.memory.written_at(1);
+    fixture.bucket.memory.written_at(Instant::from_millis(1));
     assert_eq!(tidy(&fixture, json!({"onlyLeftovers": true})).await.deleted(), ["/aws/lambda/api"]);
     assert!(listed(&fixture).contains(&format!("{BUCKET} deletionPolicy")), "an older state keeps it, but has not adopted it");
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
@@ -224,7 +226,7 @@ async fn a_state_that_adopts_a_key_during_the_run_keeps_it() {
     }
     segment.all(TaskOutcome::Deleted, &[]);
     deploy(&fixture, "Other", json!({"Key": row("AWS::KMS::Key", KEYS[0], json!({}), &[])}));
-    fixture.wait(11_000).await;
+    fixture.wait(Duration::from_secs(11)).await;
     assert_eq!(segment.plan().await.next, PlanNext::Finish);
     assert_eq!(fixture.record(&run).counts().retained, 1);
 }

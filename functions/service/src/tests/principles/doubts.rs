@@ -1,5 +1,7 @@
 //! Data that stays because its record has no `DeletionPolicy`, or because Ebb cannot read who else has it.
 
+use std::time::Duration;
+
 use ebb_model::BucketErrorKind;
 
 use super::items::left_by_confirmed_tidy;
@@ -31,7 +33,7 @@ pub(super) async fn write_events(fixture: &Fixture, resource_type: &str, id: &st
     fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
     let id = ebb_model::id::execution::run_id("", fixture.deps.services.clock.now());
     fixture.put(&run_of("S").key().events(&id), &lines.map(|line| line.to_string()).join("\n"));
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
 }
 
 #[tokio::test(start_paused = true)]

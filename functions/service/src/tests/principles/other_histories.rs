@@ -1,5 +1,7 @@
 //! Data outside the stack that still needs its key, although only an old version of a state shows that.
 
+use std::time::Duration;
+
 use ebb_model::BucketErrorKind;
 
 use super::*;
@@ -26,7 +28,7 @@ fn trail() -> Value {
 
 async fn redeploy(fixture: &Fixture, stack: &str, before: Value, now: Value) {
     deploy(fixture, stack, before);
-    fixture.wait(60_000).await;
+    fixture.wait(Duration::from_mins(1)).await;
     deploy(fixture, stack, now);
 }
 

@@ -24,7 +24,7 @@ fn named() -> Value {
 async fn only_the_check_of_a_bucket_that_its_template_names_looks_for_older_objects() {
     for (properties, is_asked) in [(named(), true), (json!({}), false)] {
         let record = tear_down(&with_bucket(properties, "Delete").await, run_of("S"), &[]).await;
-        assert_eq!((record.resources["S/Uploads"].check.own_since > 0, not_deleted(&record).len()), (is_asked, 0));
+        assert_eq!((record.resources["S/Uploads"].check.own_since.is_set(), not_deleted(&record).len()), (is_asked, 0));
     }
 }
 

@@ -1,5 +1,7 @@
 //! A bucket needs the keys with which other resources write into it.
 
+use std::time::Duration;
+
 use super::*;
 
 const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -65,7 +67,7 @@ async fn the_key_stays_after_a_deployment_has_removed_the_writer_or_the_bucket()
     for (removed, left) in [(&["Writer"][..], &["Audit", "Key"][..]), (&["Writer", "Audit"], &["Key"])] {
         let mut resources = with_trail();
         let fixture = with_stack(resources.clone());
-        fixture.wait(60_000).await;
+        fixture.wait(Duration::from_mins(1)).await;
         resources.as_object_mut().unwrap().retain(|id, _| !removed.contains(&id.as_str()));
         deploy(&fixture, "S", resources);
         assert_eq!(left_by_teardown(&fixture, &[]).await, left);

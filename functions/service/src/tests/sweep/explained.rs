@@ -2,9 +2,10 @@
 
 use ebb_engine::keeps::Kept;
 use ebb_model::BucketErrorKind;
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
-use super::night::{DAY, bucket, clean, importing, night, put, stack, topic, with};
+use super::night::{bucket, clean, importing, night, put, stack, topic, with};
 use super::{authorize, check, key, read, request, select};
 use crate::check::{CheckAnswer, CheckNext};
 use crate::testing::{Fixture, T};
@@ -14,7 +15,7 @@ fn all() -> Value {
 }
 
 fn keep(fixture: &Fixture, stack: &str) {
-    fixture.put(&format!("ebb/kept/cdkd/{stack}/us-east-1.json"), &json!(Kept::new(T + 99 * DAY, "Ana", "demo", T)).to_string());
+    fixture.put(&format!("ebb/kept/cdkd/{stack}/us-east-1.json"), &json!(Kept::new(T + days(99), "Ana", "demo", T)).to_string());
 }
 
 /// These teardowns end with `output`, and everything else is clean.

@@ -1,11 +1,14 @@
 //! Sweeps with `onlyLeftovers`.
 
+use std::time::Duration;
+
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::{Sweep, SweepRequest};
-use ebb_model::{Millis, text};
+use ebb_model::text;
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
-use super::night::{DAY, night, stack};
+use super::night::{night, stack};
 use super::{ARN, check, key};
 use crate::sweep::choose::{Purpose, examine, find};
 use crate::testing::{Fixture, T};
@@ -15,10 +18,10 @@ fn put(fixture: &Fixture, key: &str, value: &Value) {
 }
 
 /// The list of a stack whose function has left its log group so many days before `T`.
-fn left(fixture: &Fixture, stack: &str, days: Millis) {
+fn left(fixture: &Fixture, stack: &str, days: u64) {
     let entry = json!({
         "kind": "logGroup", "cause": "madeByAws", "id": format!("{stack}/Fn"), "type": "AWS::Logs::LogGroup",
-        "physicalId": format!("/aws/lambda/{stack}"), "why": "", "leftAt": T - days * DAY, "runId": "r",
+        "physicalId": format!("/aws/lambda/{stack}"), "why": "", "leftAt": T - ebb_model::time::days(days), "runId": "r",
     });
     put(fixture, &format!("ebb/leftovers/cdkd/{stack}/us-east-1.json"), &json!({"version": 2, "entries": [entry]}));
 }
@@ -40,7 +43,7 @@ async fn it_chooses_old_lists_and_never_a_stack() {
     let mut adopter = stack("Other", 1, &[]);
     adopter["resources"]["Fn"] = json!({"resourceType": "AWS::Lambda::Function", "physicalId": "Pr-adopted", "properties": {}});
     put(&fixture, &key("Other"), &adopter);
-    put(&fixture, "ebb/kept/cdkd/Pr-kept/us-east-1.json", &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
+    put(&fixture, "ebb/kept/cdkd/Pr-kept/us-east-1.json", &json!(Kept::new(T + days(9), "Ana", "why", T)));
 
     let select = json!({"names": ["Pr-*"], "exclude": ["Pr-demo"], "olderThan": "14d"});
     let ended = night(&fixture, 0, tidy(select), |_| deleting(1)).await;
@@ -48,7 +51,7 @@ async fn it_chooses_old_lists_and_never_a_stack() {
     assert!(ended.output["message"].as_str().unwrap().starts_with("the leftovers of 2 stacks deleted"), "{}", ended.output);
     assert!(ended.output["message"].as_str().unwrap().contains("stays in its list"), "{}", ended.output);
     for input in &ended.teardowns {
-        assert_eq!(input["onlyLeftovers"], text::iso(T - 14 * DAY));
+        assert_eq!(input["onlyLeftovers"], text::iso(T - days(14)));
         assert!(ebb_model::Request::parse(&input.to_string()).is_ok(), "{input}");
     }
     assert_eq!([&ended.entry("Pr-young")["code"], &ended.entry("Pr-kept")["code"]], ["NotDue", "Refused"]);
@@ -109,7 +112,7 @@ async fn lists_of_which_nothing_can_go_take_only_spare_room_and_are_asked_about_
     for name in ["Pr-1", "Pr-2", "Pr-3"] {
         let orphan = json!({
             "kind": "orphan", "cause": "orphan", "id": format!("{name}/Old"), "type": "AWS::S3::Bucket",
-            "physicalId": name.to_lowercase(), "why": "", "leftAt": T - 30 * DAY, "runId": "r",
+            "physicalId": name.to_lowercase(), "why": "", "leftAt": T - days(30), "runId": "r",
         });
         put(&fixture, &format!("ebb/leftovers/cdkd/{name}/us-east-1.json"), &json!({"version": 3, "entries": [orphan]}));
     }
@@ -176,7 +179,7 @@ async fn a_list_that_falls_out_leaves_its_place_under_the_limit_to_the_next() {
     let fixture = Fixture::new();
     (1..=9).for_each(|n| left(&fixture, &format!("Pr-{n}"), 30 - n));
     for name in ["Pr-1", "Pr-2", "Pr-4"] {
-        put(&fixture, &format!("ebb/kept/cdkd/{name}/us-east-1.json"), &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
+        put(&fixture, &format!("ebb/kept/cdkd/{name}/us-east-1.json"), &json!(Kept::new(T + days(9), "Ana", "why", T)));
     }
     let ended = night(&fixture, 0, tidy(json!({"names": ["Pr-*"], "limit": 2})), |_| deleting(1)).await;
     assert_eq!((ended.started(), &ended.entry("Pr-9")["code"]), (vec!["Pr-3", "Pr-5"], &json!("OverLimit")));
@@ -187,7 +190,7 @@ async fn an_adopted_entry_stays_with_a_warning_if_its_list_cannot_be_written() {
     let (fixture, path) = (Fixture::new(), "ebb/leftovers/cdkd/Pr-1/us-east-1.json");
     let entry = json!({
         "kind": "retained", "cause": "deletionPolicy", "id": "Pr-1/Files", "type": "AWS::S3::Bucket", "physicalId": "files",
-        "why": "", "leftAt": T - 3 * DAY, "runId": "1",
+        "why": "", "leftAt": T - days(3), "runId": "1",
     });
     put(&fixture, path, &json!({"version": 3, "entries": [entry]}));
     let mut adopter = stack("Prod", 1, &[]);
@@ -221,16 +224,16 @@ async fn a_choice_that_takes_too_long_is_refused_with_a_remedy_that_works() {
 async fn with_dates_it_chooses_only_lists_with_a_proof_and_passes_no_keep_or_protected_stack() {
     let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
     for (name, days) in [("Pr-own", 5), ("Pr-early", 50), ("Pr-late", 1), ("Pr-kept", 5), ("Pr-protected", 5)] {
-        let at = T - days * DAY;
+        let at = T - ebb_model::time::days(days);
         let orphan = json!({
             "kind": "orphan", "cause": "orphan", "id": format!("{name}/Old"), "type": "AWS::DynamoDB::Table", "physicalId": name,
-            "why": "", "leftAt": T - 1, "runId": "r", "wasCandidate": true, "identifier": {"createdBefore": at},
+            "why": "", "leftAt": T - Duration::from_millis(1), "runId": "r", "wasCandidate": true, "identifier": {"createdBefore": at},
             "made": {"after": at, "before": at, "isCreateSeen": true, "lastDeployedAt": at},
         });
         put(&fixture, &format!("ebb/leftovers/cdkd/{name}/us-east-1.json"), &json!({"version": 8, "entries": [orphan]}));
     }
     left(&fixture, "Pr-unproven", 5);
-    put(&fixture, "ebb/kept/cdkd/Pr-kept/us-east-1.json", &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
+    put(&fixture, "ebb/kept/cdkd/Pr-kept/us-east-1.json", &json!(Kept::new(T + days(9), "Ana", "why", T)));
     let mut protected = stack("Pr-protected", 3, &[]);
     protected["terminationProtection"] = true.into();
     put(&fixture, &key("Pr-protected"), &protected);
@@ -239,7 +242,7 @@ async fn with_dates_it_chooses_only_lists_with_a_proof_and_passes_no_keep_or_pro
     for option in ["deleteData", "deleteRetained", "removeProtection"] {
         input[option] = true.into();
     }
-    input["madeWithin"] = json!({"from": T - 10 * DAY, "until": T - 2 * DAY});
+    input["madeWithin"] = json!({"from": T - days(10), "until": T - days(2)});
     let ended = night(&fixture, 0, input.clone(), |_| deleting(1)).await;
     assert_eq!(ended.started(), ["Pr-own"], "{}", ended.output);
     assert_eq!(ended.teardowns[0]["madeWithin"], input["madeWithin"]);

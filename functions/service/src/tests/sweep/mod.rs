@@ -19,6 +19,8 @@ mod strangers;
 mod turns;
 mod waiting;
 
+use std::time::Duration;
+
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::Sweep;
 use ebb_engine::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, SweepNext, WaveAnswer, WaveNext};
@@ -118,7 +120,7 @@ async fn a_stack_that_uses_a_value_is_torn_down_before_the_one_that_exports_it()
     let (fixture, exporter, importer) = pair(&[]);
     let used_only = edit(IMPORTER, |state| {
         state.as_object_mut().unwrap().retain(|name, _| name != "imports" && name != "outputReads");
-        state["lastModified"] = T.into();
+        state["lastModified"] = T.as_millis().into();
     });
     fixture.put(&format!("cdkd/{importer}/us-east-1/state.json"), &used_only);
     let (sweep, _) = begun(&fixture).await;
@@ -321,7 +323,7 @@ async fn if_the_planner_crashes_the_report_names_the_account_and_the_log_group()
 
 /// A sample after another deployment.
 fn again(sample: &str) -> String {
-    edit(sample, |state| state["lastModified"] = T.into())
+    edit(sample, |state| state["lastModified"] = T.as_millis().into())
 }
 
 fn key(stack: &str) -> String {
@@ -458,14 +460,14 @@ async fn a_stack_that_a_person_keeps_is_neither_chosen_nor_started() {
     let (fixture, exporter, importer) = pair(&[]);
     let kept = StackKey::new("cdkd", &importer, "us-east-1").kept();
     let (sweep, selected) = begun(&fixture).await;
-    fixture.put(&kept, &json!(Kept::new(T + 1000, "Ana", "load test", T)).to_string());
+    fixture.put(&kept, &json!(Kept::new(T + Duration::from_secs(1), "Ana", "load test", T)).to_string());
     assert_eq!(wave(&fixture, &sweep, 0, &[]).await.next, WaveNext::Done);
     let rows = summary(&fixture, &sweep, &selected).await;
     assert_eq!((rows[0].0.as_str(), rows[0].1.as_str(), rows[1].1.as_str()), (importer.as_str(), "Refused", "Blocked"));
     assert!(rows[0].2.starts_with(&format!("Kept: {importer} is kept until")), "{rows:?}");
 
     let (fixture, ..) = pair(&[]);
-    fixture.put(&kept, &json!(Kept::new(T + 1000, "Ana", "load test", T)).to_string());
+    fixture.put(&kept, &json!(Kept::new(T + Duration::from_secs(1), "Ana", "load test", T)).to_string());
     let sweep = read(&fixture, request(json!({"names": ["*"]}))).await.sweep.unwrap();
     assert_eq!(select(&fixture, &sweep, 0).await.chosen, 0);
     let selection: Value = serde_json::from_str(&fixture.object(&sweep.selection_key(0)).unwrap()).unwrap();

@@ -1,13 +1,11 @@
 //! Runs whole sweeps, one after the other, with teardowns that end as a test says.
 
 use ebb_engine::sweep::payload::{Item, ReadResultRequest, StackResult, SweepNext, WaveAnswer};
-use ebb_model::{Execution, Millis};
+use ebb_model::Execution;
 use serde_json::{Value, json};
 
 use super::{authorize, check, key, select};
 use crate::testing::{Fixture, T};
-
-pub(super) const DAY: Millis = 86_400_000;
 
 pub(super) struct Night {
     pub(super) output: Value,
@@ -42,7 +40,7 @@ pub(super) fn clean(input: &Value) -> Value {
 
 /// The sweep starts so many `days` after `T`. `ends` gives the output for the input of each teardown.
 pub(super) async fn night(fixture: &Fixture, days: u64, input: Value, ends: impl Fn(&Value) -> Value) -> Night {
-    let started_at = T + days * DAY;
+    let started_at = T + ebb_model::time::days(days);
     fixture.executes(Ok(Some(Execution { input: input.to_string(), started_at, running: true, redriven: false, end: None })));
     let read = check(fixture, json!({"action": "sweep", "execution": super::ARN})).await;
     let sweep = serde_json::from_value(read["sweep"].clone()).unwrap_or_else(|_| panic!("{read}"));
@@ -86,7 +84,7 @@ pub(super) fn stack(name: &str, days: u64, needs: &[&str]) -> Value {
         let (id, properties) = (format!("{name}-needs-{other}"), json!({"Value": topic(other)}));
         resources[*other] = json!({"resourceType": "AWS::SSM::Parameter", "physicalId": id, "properties": properties});
     }
-    json!({"version": 16, "stackName": name, "region": "us-east-1", "resources": resources, "lastModified": T - days * DAY})
+    json!({"version": 16, "stackName": name, "region": "us-east-1", "resources": resources, "lastModified": T - ebb_model::time::days(days)})
 }
 
 pub(super) fn with(mut object: Value, field: &str, value: Value) -> Value {

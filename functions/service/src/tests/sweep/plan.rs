@@ -1,10 +1,11 @@
 //! A sweep that names a dry run in `plan` deletes only what that said it would delete.
 
 use ebb_model::cdkd::deployment::Deployment;
+use ebb_model::time::days;
 use ebb_model::{Bucket, Put, When};
 use serde_json::{Value, json};
 
-use super::night::{DAY, Night, bucket, clean, importing, night, put, stack, with};
+use super::night::{Night, bucket, clean, importing, night, put, stack, with};
 use super::{key, request};
 use crate::testing::{Fixture, T};
 
@@ -21,7 +22,7 @@ async fn no_other_stack_takes_the_place_of_one_that_was_deployed_again() {
     let namesake = with(with(stack("Other", 9, &[]), "stackName", "A".into()), "region", "eu-west-1".into());
     let (fixture, select) = (bucket(&[stack("A", 9, &[]), stack("B", 8, &[])]), json!({"names": ["*"], "limit": 2}));
     let plan = dry_run(&fixture, &select, clean).await;
-    assert_eq!(plan.entry("B")["deployedAt"], T - 8 * DAY);
+    assert_eq!(plan.entry("B")["deployedAt"], (T - days(8)).as_millis());
     put(&fixture, &[stack("B", 0, &[]), stack("New", 99, &[]), namesake]);
     let night = night(&fixture, 1, bound(&select, &plan), clean).await;
     assert_eq!((night.result(), night.started()), ("Deleted", vec!["A"]));
@@ -78,7 +79,7 @@ async fn a_planned_stack_waits_for_a_new_one_that_needs_it() {
 async fn the_same_input_deletes_what_a_bound_sweep_has_left() {
     let (fixture, select) = (bucket(&[stack("A", 9, &["Elsewhere"])]), json!({"olderThan": "3d"}));
     let plan = dry_run(&fixture, &select, clean).await;
-    let metadata = Deployment { at: T - 9 * DAY, ..Deployment::default() }.metadata();
+    let metadata = Deployment { at: T - days(9), ..Deployment::default() }.metadata();
     fixture.bucket.put(&key("A"), Put { metadata, ..Put::json(stack("A", 0, &[]).to_string()) }, When::Always).await.unwrap();
     assert_eq!(night(&fixture, 1, bound(&select, &plan), clean).await.started(), ["A"]);
 }

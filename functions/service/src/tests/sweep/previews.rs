@@ -1,11 +1,12 @@
 //! A sweep takes a preview whole, or not at all. The rule of which stacks are one preview has its tests in `ebb_engine`.
 
 use ebb_engine::keeps::Kept;
-use ebb_model::{BucketErrorKind, StackKey};
+use ebb_model::time::days;
+use ebb_model::{BucketErrorKind, Instant, StackKey};
 use ebb_testing::reference::{self, API, DATA, WEB};
 use serde_json::{Value, json};
 
-use super::night::{DAY, bucket, clean, importing, night, put, stack};
+use super::night::{bucket, clean, importing, night, put, stack};
 use super::request;
 use crate::testing::{Fixture, T, run};
 
@@ -25,10 +26,10 @@ fn forgotten() -> Fixture {
 }
 
 fn keep(fixture: &Fixture, stack: &str) {
-    fixture.put(&key(stack).kept(), &json!(Kept::new(T + 90 * DAY, "Ana", "demo", T)).to_string());
+    fixture.put(&key(stack).kept(), &json!(Kept::new(T + days(90), "Ana", "demo", T)).to_string());
 }
 
-fn lock(fixture: &Fixture, stack: &str, expires_at: u64) {
+fn lock(fixture: &Fixture, stack: &str, expires_at: Instant) {
     let lock = json!({"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": expires_at, "operation": "deploy"});
     fixture.put(&key(stack).lock(), &lock.to_string());
 }
@@ -40,7 +41,7 @@ async fn a_keep_a_lock_and_a_first_deployment_hold_the_whole_preview_and_no_othe
             let fixture = forgotten();
             match cause.split_once(" is ").unwrap() {
                 (stack, "kept") => keep(&fixture, stack),
-                (stack, _) => lock(&fixture, stack, T + DAY),
+                (stack, _) => lock(&fixture, stack, T + days(1)),
             }
             let found = night(&fixture, 0, input, clean).await;
             assert_eq!((found.result(), found.started()), ("Deleted", vec!["Shop-2-Api", "Shop-2-Data"]), "{cause}");
@@ -52,7 +53,7 @@ async fn a_keep_a_lock_and_a_first_deployment_hold_the_whole_preview_and_no_othe
 #[tokio::test(start_paused = true)]
 async fn an_expired_lock_and_that_of_a_teardown_hold_nothing() {
     let fixture = forgotten();
-    lock(&fixture, "Shop-1-New", 2);
+    lock(&fixture, "Shop-1-New", Instant::from_millis(2));
     fixture.put_lock(&key("Shop-2-Data"), &run("Shop-2-Data", "us-east-1", json!({})), None);
     assert_eq!(night(&fixture, 0, by_age(), clean).await.started().len(), 4);
 }
@@ -60,7 +61,7 @@ async fn an_expired_lock_and_that_of_a_teardown_hold_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_lock_that_ebb_may_not_read_holds_the_preview_and_needs_attention() {
     let fixture = forgotten();
-    lock(&fixture, "Shop-1-New", 2);
+    lock(&fixture, "Shop-1-New", Instant::from_millis(2));
     fixture.fail(format!("GET {}", key("Shop-1-New").lock()), 99, BucketErrorKind::Denied);
     let found = night(&fixture, 0, by_age(), clean).await;
     assert_eq!((found.result(), found.started()), ("Partial", vec!["Shop-2-Api", "Shop-2-Data"]));
@@ -84,7 +85,7 @@ async fn a_use_that_begins_after_the_choice_spares_the_whole_preview() {
         let meanwhile = |input: &Value| {
             match cause.split_once(" is ").unwrap() {
                 (name, "kept") => keep(&fixture, name),
-                (name, "locked") => lock(&fixture, name, T + DAY),
+                (name, "locked") => lock(&fixture, name, T + days(1)),
                 (name, _) => put(&fixture, &[stack(name, 0, &[])]),
             }
             clean(input)
@@ -105,8 +106,8 @@ async fn the_reference_preview_lives_for_its_ttl_after_each_push_unless_the_swee
         (json!({"stacks": [DATA, API, WEB], "olderThan": "1d"}), &[WEB, API, DATA]),
     ] {
         let fixture = Fixture::new();
-        reference::deploy(&fixture.bucket.memory, T - 5 * DAY);
-        reference::push(&fixture.bucket.memory, "unchanged", T - 2 * DAY);
+        reference::deploy(&fixture.bucket.memory, T - days(5));
+        reference::push(&fixture.bucket.memory, "unchanged", T - days(2));
         assert_eq!(night(&fixture, 0, request(select), clean).await.started(), started);
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ebb_api::finished::Finished;
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::payload::{StackResult, SweepNext};
+use ebb_model::time::days;
 use ebb_model::{Bucket, Put, RunResult, When};
 use ebb_render::mail::notification;
 use serde_json::{Value, json};
@@ -13,7 +14,6 @@ use super::{ARN, authorize, check, key, read, request, select};
 use crate::testing::{Fixture, T};
 
 const TAG: &str = "teardown-after";
-const DAY: u64 = 86_400_000;
 
 struct Night {
     output: Value,
@@ -61,7 +61,7 @@ fn by_date() -> Value {
 /// A state with a queue that has these tags.
 fn state(name: &str, tags: Value) -> Value {
     let queue = json!({"physicalId": name, "resourceType": "AWS::SQS::Queue", "properties": {"Tags": tags}});
-    json!({"version": 16, "stackName": name, "region": "us-east-1", "lastModified": T - 9 * DAY, "resources": {"Queue": queue}})
+    json!({"version": 16, "stackName": name, "region": "us-east-1", "lastModified": T - days(9), "resources": {"Queue": queue}})
 }
 
 fn due(name: &str) -> Value {
@@ -173,7 +173,7 @@ async fn a_stack_that_is_meant_to_stay_is_no_problem() {
         for name in ["Prod", "Kept", "Out"] {
             put(&fixture, &case.state(name));
         }
-        fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "load test", T)).to_string());
+        fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + days(1), "Ana", "load test", T)).to_string());
         // Of a state that cannot be read, Ebb knows neither of these.
         if case.problem != "UnreadableState" {
             let (mut tagged, mut protected) = (case.state("Tagged"), case.state("Protected"));
@@ -221,8 +221,9 @@ async fn a_state_that_an_earlier_release_trimmed_keeps_its_age() {
     let fixture = Fixture::new();
     for (name, days) in [("Old", 9), ("Young", 1)] {
         let mut trimmed = state(name, json!({}));
-        trimmed["lastModified"] = T.into();
-        let metadata = BTreeMap::from([("ebb-deployed-at".to_owned(), (T - days * DAY).to_string())]);
+        trimmed["lastModified"] = T.as_millis().into();
+        let metadata =
+            BTreeMap::from([("ebb-deployed-at".to_owned(), (T - ebb_model::time::days(days)).as_millis().to_string())]);
         fixture.bucket.memory.put(&key(name), Put { metadata, ..Put::json(trimmed.to_string()) }, When::Always).await.unwrap();
     }
     let output = night(&fixture, request(json!({"olderThan": "72h"}))).await.output;

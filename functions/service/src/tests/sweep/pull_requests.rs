@@ -1,9 +1,12 @@
 //! What GitHub's answers mean for a sweep by age, and for the sweep of `ebb previews delete`.
 
-use ebb_model::Millis;
+use std::time::Duration;
+
+use ebb_model::Instant;
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
-use super::night::{DAY, bucket, clean, night, put, stack};
+use super::night::{bucket, clean, night, put, stack};
 use super::request;
 use crate::testing::{Fixture, T};
 
@@ -23,7 +26,7 @@ fn names(number: u64) -> [Value; 2] {
 
 fn record(number: u64, more: Value) -> Value {
     let mut record = json!({
-        "scope": SCOPE, "number": number, "stacks": names(number), "state": {"is": "merged", "at": T - DAY}, "isLabelled": false, "seenAt": T,
+        "scope": SCOPE, "number": number, "stacks": names(number), "state": {"is": "merged", "at": T - days(1)}, "isLabelled": false, "seenAt": T,
     });
     record.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     record
@@ -38,10 +41,10 @@ fn by_age() -> Value {
     request(json!({"names": ["Shop-*"], "olderThan": "3d"}))
 }
 
-fn closed(last_push_at: Millis) -> Value {
+fn closed(last_push_at: Instant) -> Value {
     let preview = |number| {
         let stacks = names(number).map(|mut stack| {
-            stack["lastPushAt"] = last_push_at.into();
+            stack["lastPushAt"] = last_push_at.as_millis().into();
             stack
         });
         json!({"number": number, "madeWithin": {"from": 0, "until": T}, "stacks": stacks})
@@ -52,7 +55,7 @@ fn closed(last_push_at: Millis) -> Value {
 
 #[tokio::test(start_paused = true)]
 async fn a_use_counts_as_a_deployment_and_a_grace_holds_until_its_end() {
-    for (more, due_after) in [(json!({"inUseAt": T - DAY}), 2), (json!({"graceUntil": T + DAY}), 1)] {
+    for (more, due_after) in [(json!({"inUseAt": T - days(1)}), 2), (json!({"graceUntil": T + days(1)}), 1)] {
         let fixture = previews();
         store(&fixture, &[record(1, more), record(2, json!({}))]);
         let found = night(&fixture, due_after - 1, by_age(), clean).await;
@@ -75,7 +78,7 @@ async fn a_use_that_is_reported_after_the_choice_still_spares() {
 #[tokio::test(start_paused = true)]
 async fn a_record_makes_no_stack_due_and_does_not_hold_a_sweep_without_an_age() {
     let fixture = bucket(&[stack("Shop-1-Api", 1, &[]), stack("Shop-2-Api", 1, &[])]);
-    store(&fixture, &[record(1, json!({"inUseAt": T - 90 * DAY})), record(2, json!({"inUseAt": T}))]);
+    store(&fixture, &[record(1, json!({"inUseAt": T - days(90)})), record(2, json!({"inUseAt": T}))]);
     assert!(night(&fixture, 0, by_age(), clean).await.started().is_empty());
     assert_eq!(night(&fixture, 1, request(json!({"names": ["Shop-*"]})), clean).await.started().len(), 2);
 }
@@ -93,11 +96,12 @@ async fn records_that_cannot_be_read_stop_a_sweep_by_age_until_they_are_removed(
 
 #[tokio::test(start_paused = true)]
 async fn the_commands_sweep_starts_only_what_github_has_just_called_closed() {
-    for first in [json!({"state": {"is": "open"}}), json!({"isLabelled": true}), json!({"seenAt": T - 121_000})] {
+    for first in [json!({"state": {"is": "open"}}), json!({"isLabelled": true}), json!({"seenAt": T - Duration::from_secs(121)})]
+    {
         let fixture = previews();
         // The earlier use holds a sweep by age, but not its own repository's close.
-        store(&fixture, &[record(1, first), record(2, json!({"inUseAt": T - 1}))]);
-        let found = night(&fixture, 0, closed(T - 10 * DAY), clean).await;
+        store(&fixture, &[record(1, first), record(2, json!({"inUseAt": T - Duration::from_millis(1)}))]);
+        let found = night(&fixture, 0, closed(T - days(10)), clean).await;
         assert_eq!(found.started(), SECOND);
         assert_eq!(found.entry("Shop-1-Api")["refusal"], "PreviewInUse");
     }
@@ -108,7 +112,7 @@ async fn a_deployment_after_the_commands_list_spares_its_whole_preview() {
     let fixture = previews();
     store(&fixture, &[record(1, json!({})), record(2, json!({}))]);
     put(&fixture, &[stack("Shop-1-Data", 9, &[])]);
-    let found = night(&fixture, 0, closed(T - 10 * DAY), clean).await;
+    let found = night(&fixture, 0, closed(T - days(10)), clean).await;
     assert_eq!(found.started(), SECOND);
     assert_eq!(found.entry("Shop-1-Api")["reason"], "its whole preview waits: Shop-1-Data was deployed again meanwhile");
 }

@@ -1,16 +1,19 @@
 //! What 0.10.0 has stored about previews, a half-deleted stack and an announced sweep binds today's sweeps.
 
+use std::time::Duration;
+
 use ebb_api::schedule::Starts;
 use ebb_engine::migrate;
 use ebb_engine::previews::records::{Record, Records};
 use ebb_engine::sweep::Sweep;
 use ebb_model::pull_request::PullState;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Bucket, Millis, Put, When};
+use ebb_model::time::days;
+use ebb_model::{Bucket, Instant, Put, When};
 use ebb_runtime::scheduler::StoredSchedule;
 use serde_json::{Value, from_value, json};
 
-use super::night::{DAY, bucket, clean, night, put, stack, with};
+use super::night::{bucket, clean, night, put, stack, with};
 use super::objections::{TOPIC, installed, schedule};
 use super::{authorize, check, read, request, select, stacks};
 use crate::testing::{Fixture, T, edit};
@@ -25,9 +28,9 @@ const RECORDS: &str = "ebb/previews/cdkd/1296269.json";
 const FAILURES: &str = "ebb/index/cdkd/failures.json";
 const HALF: &str = "cdkd/OldHalf/us-east-1/state.json";
 /// The first night after the recording, in days after `T`. The grace of pull request 2 ends a few minutes later.
-const FIRST_NIGHT: u64 = (1_799_474_411_000 - T).div_ceil(DAY);
+const FIRST_NIGHT: u64 = 400;
 /// When the stacks of the announced sweep were deployed.
-const LONG_AGO: Millis = 1_600_000_000_000;
+const LONG_AGO: Instant = Instant::from_millis(1_600_000_000_000);
 
 /// Pull request 1 is open, 2 is within its grace, and 3 is merged with the label. 4 has no record.
 fn previews() -> Fixture {
@@ -59,7 +62,7 @@ fn a_stored_record_refuses_the_sweep_of_closed_previews_until_a_later_report() {
         closed.previews[0].number = number;
         closed.previews[0].stacks[0].stack.clone_from(&name);
         let record = stored.find(&closed.scope, number).unwrap().clone();
-        let now = record.seen_at + 1;
+        let now = record.seen_at + Duration::from_millis(1);
         let mut all = [stored.clone()];
         let refusal = closed.check_answer(&name, "us-east-1", &all, now).unwrap_err();
         assert!(refusal.message.contains(why), "{}", refusal.message);
@@ -77,8 +80,8 @@ fn a_stored_list_proves_its_table_only_for_the_dates_of_its_pull_request() {
     let is_proven = |list: &str, dates| migrate::leftovers(list.as_bytes()).unwrap().entries[0].is_dated_within(dates, None);
     let list = recorded!("bucket/ebb/leftovers/cdkd/OldShop-pr-4/us-east-1.json");
     assert!(is_proven(list, dates));
-    assert!(!is_proven(list, MadeWithin { from: dates.until, until: dates.until + DAY }));
-    assert!(!is_proven(list, MadeWithin { from: 0, until: dates.from }));
+    assert!(!is_proven(list, MadeWithin { from: dates.until, until: dates.until + days(1) }));
+    assert!(!is_proven(list, MadeWithin { from: Instant::EPOCH, until: dates.from }));
     // This table was made within the dates, too, but no event has shown that.
     assert!(!is_proven(recorded!("bucket/ebb/leftovers/cdkd/OldIndexed1/us-east-1.json"), dates));
 }
@@ -86,7 +89,7 @@ fn a_stored_list_proves_its_table_only_for_the_dates_of_its_pull_request() {
 /// Returns a bucket with the trimmed `state` and its recorded metadata, at the first night.
 async fn half_deleted(state: String) -> Fixture {
     let fixture = Fixture::new();
-    fixture.wait(FIRST_NIGHT * DAY).await;
+    fixture.wait(days(FIRST_NIGHT)).await;
     let metadata: Value = serde_json::from_str(recorded!("metadata.json")).unwrap();
     let object = Put { metadata: from_value(metadata[HALF].clone()).unwrap(), ..Put::json(state) };
     fixture.bucket.memory.put(HALF, object, When::Absent).await.unwrap();
@@ -135,7 +138,7 @@ async fn the_stored_selection_starts_its_preview_unless_the_schedule_or_one_stac
         let mut now = StoredSchedule { name: "old-night".into(), ..schedule(Starts::Sweep, &Value::Null) };
         now.definition.input = input_now;
         let (fixture, _) = installed(TOPIC, vec![now]);
-        let deployed = |name, at: Millis| with(stack(name, 0, &[]), "lastModified", at.into());
+        let deployed = |name, at: Instant| with(stack(name, 0, &[]), "lastModified", at.as_millis().into());
         put(&fixture, &[deployed(api, api_deployed_at), deployed(web, LONG_AGO)]);
 
         let today = read(&fixture, serde_json::from_str(input).unwrap()).await.sweep.unwrap();

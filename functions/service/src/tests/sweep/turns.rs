@@ -2,10 +2,11 @@
 
 use ebb_engine::keeps::Kept;
 use ebb_engine::sweep::payload::{Item, StackResult, WaveAnswer, WaveNext};
+use ebb_model::time::days;
 use ebb_model::{RunResult, StackKey};
 use serde_json::{Value, json};
 
-use super::night::{DAY, importing, stack};
+use super::night::{importing, stack};
 use super::{begun, check, key, summary};
 use crate::testing::{Fixture, T};
 
@@ -29,7 +30,7 @@ async fn a_queued_stack_stays_for_what_has_happened_while_it_waited() {
     assert_eq!(wave(0, &[]).await, first);
     assert_eq!(first.items.len(), 9);
 
-    fixture.put(&StackKey::new("cdkd", "Web6", "us-east-1").kept(), &json!(Kept::new(T + DAY, "Ana", "demo", T)).to_string());
+    fixture.put(&StackKey::new("cdkd", "Web6", "us-east-1").kept(), &json!(Kept::new(T + days(1), "Ana", "demo", T)).to_string());
     deploy(importing(stack("Web7", 0, &[]), "Base"));
     deploy(stack("New", 0, &["Web8"]));
     assert_eq!(turn(&first.items[5]).await["request"]["confirm"], "Web5");

@@ -1,6 +1,7 @@
 //! Which stacks of a sweep wait for others, cell by cell, and how a cycle goes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use ebb_engine::RunOutput;
 use ebb_engine::keeps::Kept;
@@ -12,14 +13,14 @@ use ebb_engine::sweep::payload::{Item, ReadResultRequest, StackResult, WaveAnswe
 use ebb_engine::sweep::select::Problem;
 use ebb_engine::sweep::{Selection, Sweep};
 use ebb_model::cdkd::deployment::Deployment;
-use ebb_model::{Bucket, Put, Request, RunResult, StackKey, When};
+use ebb_model::{Bucket, Instant, Put, Request, RunResult, StackKey, When};
 use ebb_render::command::Ebb;
 use serde_json::{Value, json};
 
 use super::{authorize, begun, check, key, read, request, select, stacks, summary, wave};
 use crate::testing::{Fixture, Segment, T, run};
 
-const OLD: u64 = T - 100 * 3_600_000;
+const OLD: Instant = Instant::from_millis(1_764_640_000_000);
 const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
 const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:news";
 
@@ -155,12 +156,12 @@ async fn each_cell_of_the_table() {
         for (other, expected) in others.into_iter().zip(expected) {
             let denied = if matches!(other, Other::Denied | Other::YoungAndDenied) { "Api" } else { "Prod" };
             let fixture = bucket(&[("EBB_DENY_STACKS", denied)], &[("Data", data())]);
-            let at = if matches!(other, Other::Young | Other::YoungAndDenied) { T - 1000 } else { OLD };
+            let at = if matches!(other, Other::Young | Other::YoungAndDenied) { T - Duration::from_secs(1) } else { OLD };
             let prefix = if other == Other::Elsewhere { "team" } else { "cdkd" };
             let api_key = StackKey::new(prefix, "Api", "us-east-1");
-            fixture.put(&api_key.state(), &with(api(tied), "lastModified", at.into()).to_string());
+            fixture.put(&api_key.state(), &with(api(tied), "lastModified", at.as_millis().into()).to_string());
             if other == Other::Kept {
-                fixture.put(&api_key.kept(), &json!(Kept::new(T + 1000, "Ana", "load test", T)).to_string());
+                fixture.put(&api_key.kept(), &json!(Kept::new(T + Duration::from_secs(1), "Ana", "load test", T)).to_string());
             }
             let exclude = if other == Other::Excluded { "Api" } else { "Prod" };
             let (_, selection) = selection(&fixture, request(json!({"olderThan": "72h", "exclude": [exclude]}))).await;
@@ -297,7 +298,7 @@ async fn a_stack_of_a_cycle_is_torn_down_once_more_unless_the_other_failed_or_it
         let first = next(&fixture, &sweep, &checks, |_| RunResult::DryRun).await;
         assert_eq!((stacks(&first), &first.items[0].request["goesWith"]), (vec!["A", "B"], &json!(["B"])));
         let metadata = if is_deployed { BTreeMap::new() } else { Deployment { at: OLD, ..Deployment::default() }.metadata() };
-        let trimmed = Put { metadata, ..Put::json(with(naming("A", "x"), "lastModified", T.into()).to_string()) };
+        let trimmed = Put { metadata, ..Put::json(with(naming("A", "x"), "lastModified", T.as_millis().into()).to_string()) };
         fixture.bucket.put(&key("A"), trimmed, When::Always).await.unwrap();
         let second = next(&fixture, &sweep, &first, |stack| if stack == "A" { RunResult::Partial } else { result_of_b }).await;
         if end_of_a == "Deleted" {
@@ -358,7 +359,7 @@ async fn a_neighbour_that_comes_after_the_choice_counts_as_one_that_was_there() 
     for tied in [Tied::Imports, Tied::NeedsStore, Tied::NeedsOther, Tied::Grants, Tied::Watches, Tied::ReadsOnly] {
         for exclude in ["Prod", "Api"] {
             let asked = request(json!({"olderThan": "72h", "exclude": [exclude]}));
-            let young = with(api(tied), "lastModified", T.into());
+            let young = with(api(tied), "lastModified", T.as_millis().into());
             let (_, there) = selection(&bucket(&[], &[("Data", data()), ("Api", young.clone())]), asked.clone()).await;
 
             let fixture = bucket(&[], &[("Data", data())]);
@@ -383,7 +384,7 @@ async fn a_stack_waits_for_the_next_life_of_one_that_the_sweep_has_deleted() {
     let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Grants))]);
     let (sweep, selected) = begun(&fixture).await;
     let first = wave(&fixture, &sweep, 0, &[]).await;
-    fixture.put(&key("Api"), &with(api(Tied::Grants), "lastModified", T.into()).to_string());
+    fixture.put(&key("Api"), &with(api(Tied::Grants), "lastModified", T.as_millis().into()).to_string());
     assert!(next(&fixture, &sweep, &first, |_| RunResult::Deleted).await.items.is_empty());
     assert_eq!(summary(&fixture, &sweep, &selected).await[1].1, "Blocked");
 }
@@ -397,7 +398,7 @@ async fn no_stack_of_a_cycle_starts_if_one_that_would_start_later_has_changed() 
     let first = wave(&fixture, &sweep, 0, &[]).await;
     let rest = next(&fixture, &sweep, &first, |_| RunResult::DryRun).await;
     assert!(first.items.iter().chain(&rest.items).all(|item| item.request["dryRun"] == true));
-    fixture.put(&key("S6"), &with(ring(6), "lastModified", T.into()).to_string());
+    fixture.put(&key("S6"), &with(ring(6), "lastModified", T.as_millis().into()).to_string());
     assert!(next(&fixture, &sweep, &rest, |_| RunResult::DryRun).await.items.is_empty());
 }
 
@@ -561,13 +562,13 @@ async fn the_second_teardown_of_a_member_accepts_only_the_deployment_of_its_plan
     for (case, trimmed_from, child_at, has_plan, is_accepted) in [
         ("only trimmed", Some(OLD), OLD, true, true),
         ("deployed again", None, OLD, true, false),
-        ("deployed again, and trimmed", Some(OLD + 1), OLD, true, false),
-        ("only the nested stack is deployed again", Some(OLD), OLD + 1, true, false),
+        ("deployed again, and trimmed", Some(OLD + Duration::from_millis(1)), OLD, true, false),
+        ("only the nested stack is deployed again", Some(OLD), OLD + Duration::from_millis(1), true, false),
         ("without a plan", Some(OLD), OLD, false, false),
     ] {
-        let fixture = bucket(&[], &[("A~Child", with(naming("Child", "x"), "lastModified", child_at.into()))]);
+        let fixture = bucket(&[], &[("A~Child", with(naming("Child", "x"), "lastModified", child_at.as_millis().into()))]);
         let metadata = trimmed_from.map(|at| Deployment { at, ..Deployment::default() }.metadata()).unwrap_or_default();
-        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.into()).to_string()) };
+        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.as_millis().into()).to_string()) };
         fixture.bucket.put(&key("A"), root, When::Always).await.unwrap();
         let mut run = run("A", "us-east-1", json!({}));
         run.goes_with = vec!["B".into()];
@@ -583,14 +584,14 @@ async fn the_second_teardown_of_a_member_accepts_only_the_deployment_of_its_plan
 
 #[tokio::test(start_paused = true)]
 async fn the_second_teardown_of_a_member_accepts_a_nested_state_that_was_newer_at_its_plan() {
-    for (trimmed_from, is_accepted) in [(OLD + 1, true), (OLD + 2, false)] {
-        let child = with(naming("Child", "x"), "lastModified", (OLD + 1).into());
+    for (trimmed_from, is_accepted) in [(OLD + Duration::from_millis(1), true), (OLD + Duration::from_millis(2), false)] {
+        let child = with(naming("Child", "x"), "lastModified", (OLD + Duration::from_millis(1)).as_millis().into());
         let fixture = bucket(&[], &[("A", parent("Delete")), ("A~Child", child)]);
         let plan = run("A", "us-east-1", json!({"dryRun": true}));
         Segment::new(&fixture, plan.clone()).plan_after_checks().await;
 
         let metadata = Deployment { at: trimmed_from, ..Deployment::default() }.metadata();
-        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.into()).to_string()) };
+        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.as_millis().into()).to_string()) };
         fixture.bucket.put(&key("A"), root, When::Always).await.unwrap();
         let mut run = run("A", "us-east-1", json!({}));
         run.goes_with = vec!["B".into()];
@@ -598,7 +599,7 @@ async fn the_second_teardown_of_a_member_accepts_a_nested_state_that_was_newer_a
         run.plan = Some(plan.run_id);
         let survey =
             crate::survey::tree(fixture.deps.neighbourhood(&*fixture.bucket, &run), &fixture.deps.guardrails, true).await;
-        assert_eq!(survey.is_ok(), is_accepted, "{trimmed_from}");
+        assert_eq!(survey.is_ok(), is_accepted, "{trimmed_from:?}");
     }
 }
 
@@ -630,7 +631,7 @@ async fn a_refused_dry_run_with_lock_wait_says_whether_its_stack_is_locked() {
     for is_locked in [true, false] {
         let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Imports))]);
         if is_locked {
-            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + 1_800_000});
+            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + Duration::from_mins(30)});
             fixture.put("cdkd/Data/us-east-1/lock.json", &lock.to_string());
         }
         let asked = json!({"stack": "Data", "dryRun": true, "goesWith": ["Api"], "lockWait": 60});
@@ -645,7 +646,7 @@ async fn the_advice_for_a_locked_stack_with_an_importer_waits_for_the_lock() {
     for is_locked in [true, false] {
         let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Imports))]);
         if is_locked {
-            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + 1_800_000});
+            let lock = json!({"owner": "maria@build-7:1", "operation": "deploy", "timestamp": T, "expiresAt": T + Duration::from_mins(30)});
             fixture.put("cdkd/Data/us-east-1/lock.json", &lock.to_string());
         }
         let asked = json!({"stack": "Data", "dryRun": true});

@@ -87,7 +87,7 @@ fn pause(tried: u32, edit: &Edit) -> Duration {
 mod tests {
     use std::sync::Arc;
 
-    use ebb_model::Clock;
+    use ebb_model::{Clock, Instant};
     use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
     use super::*;
@@ -110,7 +110,7 @@ mod tests {
     /// Without pauses, only one of them would succeed in each of the eight rounds.
     #[tokio::test(start_paused = true)]
     async fn thirty_writers_that_begin_together_all_succeed() {
-        let clock = Arc::new(VirtualClock::starting_at(0));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::EPOCH));
         let bucket = FaultyBucket { memory: MemoryBucket::plain("b", clock.clone()), rules: Slow(clock.clone()) };
         let update = Update::new(&bucket, &*clock, "k");
         let add = |n: usize| {
@@ -122,7 +122,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_earlier_read_that_is_out_of_date_overwrites_nothing() {
-        let clock = Arc::new(VirtualClock::starting_at(0));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::EPOCH));
         let bucket = MemoryBucket::plain("b", clock.clone());
         let add = |body: Option<&[u8]>| (Edit::Write([body.unwrap_or_default(), b" mine"].concat().into()), ());
         for theirs in ["first", "second"] {
@@ -135,10 +135,10 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn it_gives_up_within_seconds_if_someone_else_is_always_faster() {
-        let clock = Arc::new(VirtualClock::starting_at(0));
+        let clock = Arc::new(VirtualClock::starting_at(Instant::EPOCH));
         let bucket = MemoryBucket::plain("b", clock.clone());
-        let overtaken = |_: Option<&[u8]>| (Edit::Write("mine".into()), bucket.raw_put("k", clock.now().to_string()));
+        let overtaken = |_: Option<&[u8]>| (Edit::Write("mine".into()), bucket.raw_put("k", clock.now().as_millis().to_string()));
         assert_eq!(Update::new(&bucket, &*clock, "k").run(overtaken).await, Err(ChangeError::Changed));
-        assert!((2_000..5_000).contains(&clock.now()) && bucket.snapshot()["k"] != "mine");
+        assert!((2_000..5_000).contains(&clock.now().as_millis()) && bucket.snapshot()["k"] != "mine");
     }
 }

@@ -10,12 +10,12 @@ use aws_smithy_runtime_api::client::runtime_components::RuntimeComponents;
 use aws_smithy_types::DateTime;
 use aws_smithy_types::config_bag::ConfigBag;
 use aws_smithy_types::date_time::Format;
-use ebb_model::Millis;
+use ebb_model::Instant;
 use percent_encoding::percent_decode_str;
 
 /// Remembers the `Date` of the last response: S3's clock, which the fence uses in addition to the local one.
 #[derive(Clone, Debug)]
-pub(super) struct DateOfAnswer(pub(super) Arc<Mutex<Option<Millis>>>);
+pub(super) struct DateOfAnswer(pub(super) Arc<Mutex<Option<Instant>>>);
 
 impl Intercept for DateOfAnswer {
     fn name(&self) -> &'static str {
@@ -34,8 +34,8 @@ impl Intercept for DateOfAnswer {
     }
 }
 
-fn http_date(text: &str) -> Option<Millis> {
-    DateTime::from_str(text, Format::HttpDate).ok()?.to_millis().ok()?.try_into().ok()
+fn http_date(text: &str) -> Option<Instant> {
+    DateTime::from_str(text, Format::HttpDate).ok()?.to_millis().ok()?.try_into().ok().map(Instant::from_millis)
 }
 
 /// Decodes a key of a listing. In an encoded key, `%XX` is a byte and `+` is a space.
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn http_dates_are_parsed() {
-        assert_eq!(http_date("Sat, 15 Aug 2026 09:30:12 GMT"), Some(1_786_786_212_000));
+        assert_eq!(http_date("Sat, 15 Aug 2026 09:30:12 GMT"), Some(Instant::from_millis(1_786_786_212_000)));
         assert_eq!(http_date("yesterday"), None);
     }
 }

@@ -1,8 +1,9 @@
 //! Reads a lifecycle rule of S3: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_LifecycleRule.html>
 
 use aws_sdk_s3::types::{ExpirationStatus, LifecycleRule};
+use ebb_model::Instant;
 use ebb_model::aws::{Expiry, ExpiryRule};
-use ebb_model::time::duration::DAY;
+use ebb_model::time::days;
 
 /// Returns the rule's prefix and expiry, or `None` if it deletes no current object, or only those with a tag. Ebb's objects have
 /// none, and can have any size.
@@ -14,8 +15,8 @@ pub(super) fn expiry_rule(rule: &LifecycleRule) -> Option<ExpiryRule> {
         return None;
     }
     let expiry = match (expiration.days(), expiration.date()) {
-        (Some(days @ 1..), _) => Expiry::After(u64::from(days.unsigned_abs()) * DAY),
-        (_, Some(date)) => Expiry::At(date.secs().unsigned_abs() * 1000),
+        (Some(count @ 1..), _) => Expiry::After(days(count.unsigned_abs().into())),
+        (_, Some(date)) => Expiry::At(Instant::from_secs(date.secs().unsigned_abs())),
         _ => return None,
     };
     #[expect(deprecated, reason = "S3 returns a rule in the form in which someone has written it")]

@@ -1,11 +1,11 @@
 //! The calls of `ListObjectsV2`.
 
 use aws_sdk_s3::types::EncodingType;
-use ebb_model::{BucketError, Listing};
+use ebb_model::{BucketError, Instant, Listing};
 
 use super::calls::decode_key;
 use super::ranges::Pages;
-use super::{MOST_KEYS, S3Bucket, error_of, millis};
+use super::{MOST_KEYS, S3Bucket, error_of, instant};
 
 const OPERATION: &str = "ListObjectsV2";
 
@@ -19,7 +19,8 @@ impl Pages for S3Bucket {
         let encoded = answer.encoding_type() == Some(&EncodingType::Url);
         let mut keys = Vec::with_capacity(answer.contents().len());
         let mut etags = Vec::with_capacity(keys.capacity());
-        let written_at = answer.contents().iter().map(|object| millis(object.last_modified()).unwrap_or(0)).collect();
+        let written_at =
+            answer.contents().iter().map(|object| instant(object.last_modified()).unwrap_or(Instant::EPOCH)).collect();
         for object in answer.contents() {
             let key = object.key().ok_or_else(|| self.invalid(OPERATION, prefix, "a listed object has no key"))?;
             keys.push(decode_key(key, encoded).ok_or_else(|| self.invalid(OPERATION, prefix, "a key cannot be decoded"))?);

@@ -26,7 +26,7 @@ use bytes::Bytes;
 use calls::{DateOfAnswer, decode_key};
 use ebb_model::aws::ExpiryRule;
 use ebb_model::cdkd::state::size;
-use ebb_model::{Bucket, BucketError, BucketErrorKind, ListedObject, Listing, Object, Put, Span, Version, When};
+use ebb_model::{Bucket, BucketError, BucketErrorKind, Instant, ListedObject, Listing, Object, Put, Span, Version, When};
 pub use errors::{code_and_message, error_of, text_of};
 use ranges::Pages;
 
@@ -103,7 +103,7 @@ impl S3Bucket {
         let body = self.body(OPERATION, key, answer.body).await?;
         let date = *date.lock().unwrap_or_else(PoisonError::into_inner);
         let metadata = answer.metadata.unwrap_or_default().into_iter().collect();
-        let last_modified = answer.last_modified.and_then(|at| at.to_millis().ok()?.try_into().ok());
+        let last_modified = answer.last_modified.and_then(|at| at.to_millis().ok()?.try_into().ok().map(Instant::from_millis));
         Ok(Some(Object { body, etag, date, metadata, last_modified, kms_key: answer.ssekms_key_id }))
     }
 
@@ -148,8 +148,8 @@ pub fn client(config: &SdkConfig) -> Client {
     Client::from_conf(builder.force_path_style(config.endpoint_url().is_some()).build())
 }
 
-fn millis(time: Option<&aws_sdk_s3::primitives::DateTime>) -> Option<ebb_model::Millis> {
-    time?.to_millis().ok()?.try_into().ok()
+fn instant(time: Option<&aws_sdk_s3::primitives::DateTime>) -> Option<Instant> {
+    time?.to_millis().ok()?.try_into().ok().map(Instant::from_millis)
 }
 
 #[async_trait]
@@ -269,8 +269,8 @@ impl Bucket for S3Bucket {
                 let id = id.ok_or_else(|| self.invalid(OPERATION, prefix, "a version has no id"))?.to_owned();
                 // Without the field, Ebb takes the version for the current one, which it never purges.
                 let latest = latest.unwrap_or(true);
-                let deleted_at = if size.is_none() { millis(modified) } else { None };
-                let written_at = millis(modified).unwrap_or(0);
+                let deleted_at = if size.is_none() { instant(modified) } else { None };
+                let written_at = instant(modified).unwrap_or(Instant::EPOCH);
                 let size = size.unwrap_or(0).unsigned_abs();
                 found.push(Version { key: version_key, id, latest, deleted_at, written_at, size });
             }

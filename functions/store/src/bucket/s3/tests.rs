@@ -25,7 +25,7 @@ async fn an_object_is_read_with_quoted_etag_date_and_metadata() {
     let (bucket, replay) = bucket([found]);
     let object = bucket.get(KEY).await.unwrap().unwrap();
     assert_eq!((object.body.as_ref(), object.etag.as_str()), (&b"{}"[..], "\"abc\""));
-    assert_eq!(object.date, Some(1_786_786_212_000));
+    assert_eq!(object.date, Some(Instant::from_millis(1_786_786_212_000)));
     assert_eq!(object.metadata["ebb-run"], "r-1");
     let sent = &replay.sent()[0];
     assert!(
@@ -174,11 +174,19 @@ async fn a_listing_is_decoded_and_paged() {
     let page = bucket.list("cdkd/", None, 5000).await.unwrap();
     assert_eq!(
         page,
-        Listing { keys: vec!["cdkd/a b+c".into()], etags: vec!["\"e\"".into()], written_at: vec![0], next: Some("t+1=".into()) }
+        Listing {
+            keys: vec!["cdkd/a b+c".into()],
+            etags: vec!["\"e\"".into()],
+            written_at: vec![Instant::EPOCH],
+            next: Some("t+1=".into())
+        }
     );
     // Without the field `EncodingType`, the keys are not encoded.
     let page = bucket.list("cdkd/", page.next.as_deref(), 7).await.unwrap();
-    assert_eq!(page, Listing { keys: vec!["cdkd/a+b".into()], etags: vec![String::new()], written_at: vec![0], next: None });
+    assert_eq!(
+        page,
+        Listing { keys: vec!["cdkd/a+b".into()], etags: vec![String::new()], written_at: vec![Instant::EPOCH], next: None }
+    );
     let sent = replay.sent();
     assert!(sent[0].uri.contains("encoding-type=url") && sent[0].uri.contains("max-keys=1000"), "{}", sent[0].uri);
     assert!(sent[1].uri.contains("continuation-token=t%2B1%3D") && sent[1].uri.contains("max-keys=7"), "{}", sent[1].uri);

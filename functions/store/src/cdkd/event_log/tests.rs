@@ -1,12 +1,13 @@
 use std::sync::Arc;
+use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_testing::{MemoryBucket, Replay, VirtualClock, answer};
 
 use super::*;
 use crate::S3Bucket;
 
-const START: Millis = 1_786_786_212_123; // 2026-08-15T09:30:12.123Z
+const START: Instant = Instant::from_millis(1_786_786_212_123); // 2026-08-15T09:30:12.123Z
 const RUN: &str = "20260815T093012123Z-1a2b3c4d";
 
 fn key() -> StackKey {
@@ -23,20 +24,26 @@ fn run(id: &str) -> RunEvents {
     RunEvents {
         run_id: id.into(),
         started_at: START,
-        finished_at: START + 50_537,
+        finished_at: START + Duration::from_millis(50_537),
         result: EventResult::Failed,
         events: vec![
             Event::run_started(START, &key()),
-            stage(START + 6000, EventType::ResourceStarted),
-            stage(START + 6881, EventType::ResourceSucceeded).physical_id("prod").took(812),
-            Event::resource(START + 7000, EventType::ResourceFailed, "OrdersApi", "Data", "AWS::S3::Bucket")
+            stage(START + Duration::from_secs(6), EventType::ResourceStarted),
+            stage(START + Duration::from_millis(6_881), EventType::ResourceSucceeded).physical_id("prod").took(812),
+            Event::resource(START + Duration::from_secs(7), EventType::ResourceFailed, "OrdersApi", "Data", "AWS::S3::Bucket")
                 .took(9)
                 .failed_with(error),
-            Event::resource(START + 7001, EventType::ResourceSkipped, "OrdersApi", "Odd", "Custom::Odd")
+            Event::resource(START + Duration::from_millis(7_001), EventType::ResourceSkipped, "OrdersApi", "Odd", "Custom::Odd")
                 .reason("no ServiceToken"),
-            Event::resource(START + 7002, EventType::ResourceRetained, "OrdersApi~Child", "Logs", "AWS::Logs::LogGroup"),
+            Event::resource(
+                START + Duration::from_millis(7_002),
+                EventType::ResourceRetained,
+                "OrdersApi~Child",
+                "Logs",
+                "AWS::Logs::LogGroup",
+            ),
             Event::run_finished(
-                START + 50_537,
+                START + Duration::from_millis(50_537),
                 "OrdersApi",
                 EventResult::Failed,
                 Counts { deleted: 8, failed: 1, skipped: 1, ..Counts::default() },
@@ -104,7 +111,7 @@ async fn stream_and_index_are_written_as_cdkd_writes_them() {
 #[test]
 fn zero_failures_are_left_out_and_long_messages_cut() {
     let clean = Event::run_finished(
-        0,
+        Instant::EPOCH,
         "S",
         EventResult::Succeeded,
         Counts { deleted: 3, failed: 0, skipped: 0, ..Counts::default() },

@@ -2,7 +2,7 @@
 //! changes nothing else. A failure is only a warning, because cdkd rebuilds the index when it needs it.
 
 use ebb_model::cdkd::state::exports_index::without_stack;
-use ebb_model::{Bucket, Clock, StackKey, text};
+use ebb_model::{Bucket, Clock, Instant, StackKey, text};
 
 use crate::bucket::if_unchanged::{ChangeError, Edit, TRIES, Update};
 use crate::{at_once, keys_under};
@@ -26,7 +26,9 @@ impl Indexes {
         keys.retain(|index| index.ends_with("/exports.json"));
         let reads: Vec<_> = keys.iter().map(|index| bucket.get(index)).collect();
         let mut read = at_once(reads).await.into_iter();
-        keys.retain(|_| !matches!(read.next(), Some(Ok(Some(index))) if without_stack(&index.body, key, 0) == Ok(None)));
+        keys.retain(
+            |_| !matches!(read.next(), Some(Ok(Some(index))) if without_stack(&index.body, key, Instant::EPOCH) == Ok(None)),
+        );
         Indexes { keys, warning }
     }
 

@@ -1,13 +1,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_model::Millis;
+use ebb_model::Instant;
 use ebb_testing::{Answer, MemoryBucket, Replay, Sent, VirtualClock, answer};
 
 use super::*;
 use crate::S3Bucket;
 
-const NOW: Millis = 1_786_786_212_123;
+const NOW: Instant = Instant::from_millis(1_786_786_212_123);
 const INDEX: &str = r#"{
   "indexVersion": 1,
   "region": "us-west-2",

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use ebb_model::cdkd::history::{PastRun, StateNow, end_of_last_life};
 use ebb_model::id::execution::start_of_run;
-use ebb_model::{Bucket, BucketError, ListedObject, Millis, StackKey};
+use ebb_model::{Bucket, BucketError, Instant, ListedObject, StackKey};
 use futures::future::join;
 
 use super::Gaps;
@@ -20,7 +20,7 @@ pub struct Events {
     /// The runs after the last destroy that is known to have ended a life, the oldest first.
     pub runs: Vec<PastRun>,
     /// When the oldest run began that still has its file, in whichever life.
-    pub first_run_at: Option<Millis>,
+    pub first_run_at: Option<Instant>,
     pub gaps: Gaps,
 }
 
@@ -40,7 +40,7 @@ impl Events {
     }
 
     /// Reads the runs that had begun by `time`, in the life that the stack had then. Later teardowns do not hide them.
-    pub async fn until(bucket: &dyn Bucket, key: &StackKey, time: Millis) -> Result<Events, BucketError> {
+    pub async fn until(bucket: &dyn Bucket, key: &StackKey, time: Instant) -> Result<Events, BucketError> {
         let folder = key.deployments();
         let mut events = Events::default();
         let listed = events.gaps.unless_withheld(listed_under(bucket, &folder).await, WITHHELD)?;

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use ebb_model::cdkd::history::{MOST_SKEW, Push, PushEnd};
 use ebb_model::id::execution::{is_run_id, start_of_run};
-use ebb_model::{Bucket, ListedObject, Millis, StackRef};
+use ebb_model::{Bucket, Instant, ListedObject, StackRef};
 use lru::LruCache;
 
 /// A warm function remembers so many runs, which takes a few MB.
@@ -57,9 +57,9 @@ impl RunFiles {
 impl RunFile {
     /// Returns the start that the run's ID says. `None` if that time was still in the future when S3 got the file. A wrong clock
     /// must not keep a stack young for years.
-    fn started_at(&self) -> Option<Millis> {
+    fn started_at(&self) -> Option<Instant> {
         let written_at = self.object.written_at;
-        start_of_run(&self.id).filter(|start| written_at == 0 || *start <= written_at + MOST_SKEW)
+        start_of_run(&self.id).filter(|start| !written_at.is_set() || *start <= written_at + MOST_SKEW)
     }
 }
 
@@ -78,7 +78,7 @@ impl Default for KnownRuns {
 
 impl KnownRuns {
     /// The latest push of the stack, if that has started `after` this time. No older file is read.
-    pub async fn last_push(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef, after: Millis) -> Option<Push> {
+    pub async fn last_push(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef, after: Instant) -> Option<Push> {
         for file in files.for_stack(stack).iter().rev() {
             let Some(started_at) = file.started_at() else { continue };
             if started_at <= after {
@@ -92,7 +92,7 @@ impl KnownRuns {
     }
 
     /// Returns when each push of the stack has started, without the runs whose events cannot be read.
-    pub async fn all_pushes(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef) -> Vec<Millis> {
+    pub async fn all_pushes(&self, bucket: &dyn Bucket, files: &RunFiles, stack: &StackRef) -> Vec<Instant> {
         let files = files.for_stack(stack);
         let ends = crate::at_once(files.iter().map(|file| self.end_of(bucket, &file.object))).await;
         let mut starts = Vec::new();

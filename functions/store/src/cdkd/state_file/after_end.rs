@@ -1,15 +1,17 @@
 //! What cdkd writes after it has deleted a state, under the stack's lock: `retained.json` and the registry marker. A failure is only
 //! a warning, because neither is the record of a resource.
 
+use std::time::Duration;
+
 use ebb_engine::RunRecord;
 use ebb_model::cdkd::state::{RetainedFile, marked_prefix};
-use ebb_model::{Bucket, BucketErrorKind, Clock, Millis, Put, StackKey, When, root_of, text};
+use ebb_model::{Bucket, BucketErrorKind, Clock, Put, StackKey, When, root_of, text};
 
 use crate::bucket::if_unchanged;
 use crate::bucket::if_unchanged::ChangeError;
 
 /// cdkd compares `keptAt` with times of AWS, so it may differ from the clock of S3 by only this much.
-const CLOCKS_DIFFER: Millis = 2_000;
+const CLOCKS_DIFFER: Duration = Duration::from_secs(2);
 
 /// Why a file stays as it is.
 #[derive(Debug, thiserror::Error)]

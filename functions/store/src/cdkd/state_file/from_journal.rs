@@ -9,7 +9,7 @@ use ebb_engine::neighbours::prefixes::prefix_of;
 use ebb_model::cdkd::history::{StateNow, empty_state};
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::cdkd::state::Journal;
-use ebb_model::{Bucket, BucketError, Layout, ListedObject, Millis, Put, StackKey, StateDoc, When, is_region, root_of};
+use ebb_model::{Bucket, BucketError, Instant, Layout, ListedObject, Put, StackKey, StateDoc, When, is_region, root_of};
 
 use super::StateFile;
 use crate::cdkd::stack_history::{Events, Versions};
@@ -81,8 +81,8 @@ fn file_of(key: &StackKey, body: String) -> Option<StateFile> {
 struct StackFolder {
     has_journal: bool,
     has_lock: bool,
-    last_events_at: Option<Millis>,
-    index_at: Option<Millis>,
+    last_events_at: Option<Instant>,
+    index_at: Option<Instant>,
 }
 
 /// The stacks in a listing whose last run may not have ended well. A run that ends writes the index after its events, so the

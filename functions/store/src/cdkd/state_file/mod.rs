@@ -14,7 +14,7 @@ use ebb_model::cdkd::deployment::{DEPLOYED_AT, Deployment};
 use ebb_model::cdkd::destroy::ONE_STACK;
 use ebb_model::cdkd::state::{Belonging, Schemas, peek_region};
 use ebb_model::{
-    Bucket, BucketError, BucketErrorKind, Clock, Layout, Millis, Object, Put, Result, RunError, RunResult, Span, StackKey,
+    Bucket, BucketError, BucketErrorKind, Clock, Instant, Layout, Object, Put, Result, RunError, RunResult, Span, StackKey,
     StateDoc, text,
 };
 pub use end::delete_journal;
@@ -39,7 +39,7 @@ pub struct StateFile {
     /// The ETag of the legacy object that this state is, or was moved from. That object lists nothing that no run has seen.
     pub legacy_etag: Option<String>,
     /// When cdkd wrote it, by the clock of S3.
-    pub deployed_at: Option<Millis>,
+    pub deployed_at: Option<Instant>,
     /// The stack's age and due dates, for a state that a teardown has trimmed or is about to trim.
     pub before_teardown: Option<Deployment>,
     /// ARN of the KMS key that encrypts it, if a customer's key does.
@@ -170,7 +170,7 @@ pub(crate) async fn write_trimmed(
 ) -> Result<Written, ChangeError> {
     let expected = (file.layout == Layout::Regional && !file.is_of_journal()).then_some(file.etag.as_str());
     let mut metadata = file.before_teardown.as_ref().map(Deployment::metadata).unwrap_or_default();
-    metadata.extend(file.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.to_string())));
+    metadata.extend(file.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.as_millis().to_string())));
     metadata.extend(file.legacy_etag.clone().map(|etag| (LEGACY_ETAG.to_owned(), etag)));
     let etag = if_unchanged::write(bucket, clock, &file.key.state(), Put { metadata, ..Put::json(body) }, expected).await?;
     let mut warnings = Vec::new();
@@ -196,12 +196,13 @@ fn parsed(key: &StackKey, layout: Layout, object: Object, schemas: Schemas) -> R
 }
 
 /// When cdkd wrote a state, by the clock of S3.
-pub fn deployed_at(object: &Object) -> Option<Millis> {
+pub fn deployed_at(object: &Object) -> Option<Instant> {
     object
         .metadata
         .get(DEPLOYED_AT)
         .or(object.metadata.get(DEPLOYED_BEFORE_MOVE))
         .and_then(|at| at.parse().ok())
+        .map(Instant::from_millis)
         .or(object.last_modified)
 }
 

@@ -1,5 +1,6 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use ebb_model::text::digest;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
@@ -8,7 +9,7 @@ use super::*;
 
 const LEGACY: &str = include_str!("../../../../../tests/states/01-v1-legacy.json");
 const EXPORTER: &str = include_str!("../../../../../tests/states/08-v9-exporter.json");
-const AT: u64 = 1_770_000_000_123;
+const AT: Instant = Instant::from_millis(1_770_000_000_123);
 
 /// The faults of the next writes and deletes. The requests after them succeed.
 #[derive(Default)]
@@ -165,13 +166,16 @@ async fn a_write_replaces_the_state_that_was_read() {
 #[tokio::test(start_paused = true)]
 async fn a_trimmed_state_keeps_the_date_of_the_deployment() {
     let fixture = Fixture::exporter();
-    fixture.bucket.memory.written_at(1_000);
+    fixture.bucket.memory.written_at(Instant::from_millis(1_000));
     let file = fixture.file().await;
     fixture.write(&file).await.unwrap();
-    fixture.bucket.memory.written_at(9_000);
-    assert_eq!((file.deployed_at, fixture.file().await.deployed_at), (Some(1_000), Some(1_000)));
+    fixture.bucket.memory.written_at(Instant::from_millis(9_000));
+    assert_eq!(
+        (file.deployed_at, fixture.file().await.deployed_at),
+        (Some(Instant::from_millis(1_000)), Some(Instant::from_millis(1_000)))
+    );
     fixture.bucket.memory.raw_put(&fixture.key.state(), file.body.clone());
-    assert_eq!(fixture.file().await.deployed_at, Some(9_000), "cdkd has written it again");
+    assert_eq!(fixture.file().await.deployed_at, Some(Instant::from_millis(9_000)), "cdkd has written it again");
 }
 
 #[tokio::test(start_paused = true)]
@@ -212,7 +216,7 @@ async fn after_a_refused_write_the_old_state_stays() {
         fixture.next(&faults);
         assert!(matches!(fixture.write(&file).await, Err(ChangeError::Failed(_))));
         assert_eq!(fixture.file().await.body, file.body);
-        assert!(fixture.clock.now() - AT < 10_000, "the write ends before the function's time-out");
+        assert!(fixture.clock.now() - AT < Duration::from_secs(10), "the write ends before the function's time-out");
     }
 }
 

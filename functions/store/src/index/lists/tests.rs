@@ -1,3 +1,4 @@
+use ebb_model::Instant;
 use ebb_testing::{FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;
@@ -12,7 +13,7 @@ fn key(n: usize) -> String {
 }
 
 fn with_twenty_lists() -> FaultyBucket<Reads> {
-    let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
+    let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(Instant::EPOCH)));
     for n in 0..20 {
         memory.raw_put(&key(n), LIST_0_7_0);
     }
@@ -102,6 +103,6 @@ async fn the_daily_clean_up_leaves_only_its_current_version() {
     bucket.memory.raw_put(INDEX, "{}");
     read_cold(&bucket).await;
     assert_eq!(bucket.memory.versions(INDEX).await.unwrap().len(), 2);
-    crate::clean_up::delete_old(&bucket.memory, &VirtualClock::starting_at(0), "cdkd", 0).await;
+    crate::clean_up::delete_old(&bucket.memory, &VirtualClock::starting_at(Instant::EPOCH), "cdkd", 0).await;
     assert_eq!((bucket.memory.versions(INDEX).await.unwrap().len(), read_cold(&bucket).await), (1, (0, 0)));
 }

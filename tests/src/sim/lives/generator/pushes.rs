@@ -4,15 +4,17 @@
 //! A preview has to be whole if cdkd has recorded a push in one of its stacks within three days, and has reached each within six.
 //! One that no push has reached for three days has to go.
 
-use ebb_model::Millis;
+use std::time::Duration;
+
+use ebb_model::Instant;
+use ebb_model::time::days;
 use serde_json::json;
 
 use super::Generator;
-use crate::sim::lives::story::DAY;
 use crate::sim::lives::{Part, parts};
 
 const NIGHTS: usize = 12;
-const PERIOD: Millis = 3 * DAY;
+const PERIOD: Duration = days(3);
 /// The recorded pushes whose first run succeeds, fails, and has no end.
 const SUCCEEDS: &str = "unchanged";
 const FAILS: &str = "failed-in-data";
@@ -22,18 +24,18 @@ struct PushedStack {
     name: String,
     table: Part,
     function: Part,
-    reached_at: Millis,
+    reached_at: Instant,
 }
 
 /// Each stack needs the one before it.
 struct Preview(Vec<PushedStack>);
 
 impl Preview {
-    fn last_push(&self) -> Millis {
-        self.0.iter().map(|stack| stack.reached_at).max().unwrap_or(0)
+    fn last_push(&self) -> Instant {
+        self.0.iter().map(|stack| stack.reached_at).max().unwrap_or_default()
     }
 
-    fn is_in_use(&self, now: Millis) -> bool {
+    fn is_in_use(&self, now: Instant) -> bool {
         now - self.last_push() < PERIOD && self.0.iter().all(|stack| now - stack.reached_at < 2 * PERIOD)
     }
 }

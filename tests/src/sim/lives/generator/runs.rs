@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_model::cdkd::keys::{needed_key, retained_mark};
+use ebb_model::time::days;
 use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};
@@ -11,7 +12,7 @@ use crate::sim::leftovers::has_settled;
 use crate::sim::lives::Part;
 use crate::sim::lives::account::Id;
 use crate::sim::lives::oracle::{Asked, Life};
-use crate::sim::lives::story::{DAY, Story, TWO_WEEKS, key_of};
+use crate::sim::lives::story::{Story, TWO_WEEKS, key_of};
 use crate::sim::neighbours::HOME;
 use crate::sim::world::START;
 
@@ -68,7 +69,7 @@ impl Generator {
     }
 
     pub(super) fn clean_up(&mut self, stack: &str) {
-        if self.rng.chance(700) && self.story.now() - START < LONGEST_STORY - 30 * DAY {
+        if self.rng.chance(700) && self.story.now() - START < LONGEST_STORY - days(30) {
             self.story.pass_days(*self.rng.pick(&[1, 8, 15]));
         }
         if self.rng.chance(600) {
@@ -147,7 +148,7 @@ impl Generator {
     pub(super) fn end_faults(&mut self) {
         self.is_over = true;
         if std::mem::take(&mut self.has_faults) {
-            self.story.pass_days((START + LONGEST_STORY).saturating_sub(self.story.now()) / DAY + 1);
+            self.story.pass_days((START + LONGEST_STORY - self.story.now()).as_secs() / days(1).as_secs() + 1);
         }
     }
 

@@ -18,7 +18,7 @@ use ebb_model::cdkd::identity::identity_hashes;
 use ebb_model::cdkd::unique_id::differ;
 use ebb_model::id::execution::{is_run_id, run_id};
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Current, Millis, Row, Run, Scope, StackKey, root_of};
+use ebb_model::{Current, Instant, Row, Run, Scope, StackKey, root_of};
 use serde_json::Value;
 
 use super::Meaning;
@@ -312,7 +312,7 @@ impl Holder {
     }
 
     /// Says whether a run that started at `time` has written this entry. The ID of a run begins with its start.
-    pub fn is_of_run_started_at(&self, time: Millis) -> bool {
+    pub fn is_of_run_started_at(&self, time: Instant) -> bool {
         self.run_id.split('-').next() == run_id("", time).split('-').next()
     }
 

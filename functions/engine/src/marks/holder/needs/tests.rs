@@ -1,5 +1,6 @@
 use ebb_model::cdkd::state::bare_row;
 use ebb_model::request::OnlyLeftovers;
+use ebb_model::time::days;
 use serde_json::json;
 
 use super::*;
@@ -7,16 +8,15 @@ use crate::same::Sameness::{Different, Same, Unknown};
 
 const DATABASE: &str = "AWS::RDS::DBInstance";
 const REGION: &str = "us-east-1";
-const DAY: u64 = 86_400_000;
 
 fn run_on(day: u64) -> Run {
     let (prefix, stack, region) = ("cdkd".to_owned(), "Shop".to_owned(), REGION.to_owned());
-    Run { prefix, stack, region, run_id: run_id("run", day * DAY), ..Run::default() }
+    Run { prefix, stack, region, run_id: run_id("run", Instant::EPOCH + days(day)), ..Run::default() }
 }
 
 fn for_leftovers() -> Run {
     let mut run = run_on(9);
-    run.options.only_leftovers = Some(OnlyLeftovers::Before(DAY));
+    run.options.only_leftovers = Some(OnlyLeftovers::Before(Instant::EPOCH + days(1)));
     run
 }
 
@@ -121,11 +121,12 @@ fn a_younger_namesake_with_another_id_ends_a_need_unless_it_may_be_restored() {
         holder(HolderKind::Resource, 2, &node)
     };
     let (table, database) = (with_id("AWS::DynamoDB::Table", "TableId"), with_id(DATABASE, "DbiResourceId"));
-    let now = |id, day: Option<u64>| Current::unique(day.map(|day| day * DAY), "", id);
+    let now = |id, day: Option<u64>| Current::unique(day.map(|day| Instant::EPOCH + days(day)), "", id);
     let role = with_id("AWS::IAM::Role", "RoleId");
     assert!(role.is_replaced_by(&now("new", Some(3))));
     assert!(!table.is_replaced_by(&now("new", Some(3))) && !database.is_replaced_by(&now("new", Some(3))));
-    for current in [now("old", Some(3)), now("new", Some(1)), now("new", None), Current::created(Some(3 * DAY))] {
+    for current in [now("old", Some(3)), now("new", Some(1)), now("new", None), Current::created(Some(Instant::EPOCH + days(3)))]
+    {
         assert!(!role.is_replaced_by(&current), "{current:?}");
     }
 }

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::VERSION;
 use crate::json::is_default;
-use crate::{Millis, StackKey, text};
+use crate::{Instant, StackKey, text};
 
 /// What happened. Ebb never writes cdkd's events of a rollback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -86,21 +86,21 @@ pub struct Event {
 }
 
 impl Event {
-    fn new(at: Millis, event_type: EventType, stack: &str) -> Self {
+    fn new(at: Instant, event_type: EventType, stack: &str) -> Self {
         Event { timestamp: text::iso(at), event_type, stack_name: text::display(stack), ..Event::default() }
     }
 
-    pub fn run_started(at: Millis, key: &StackKey) -> Self {
+    pub fn run_started(at: Instant, key: &StackKey) -> Self {
         let event = Event::new(at, EventType::RunStarted, &key.stack);
         Event { command: Some("destroy"), region: Some(text::display(&key.region)), cdkd_version: Some(VERSION), ..event }
     }
 
-    pub fn run_finished(at: Millis, stack: &str, result: EventResult, counts: Counts, error: Option<EventError>) -> Self {
+    pub fn run_finished(at: Instant, stack: &str, result: EventResult, counts: Counts, error: Option<EventError>) -> Self {
         Event { result: Some(result), counts: Some(counts), error, ..Event::new(at, EventType::RunFinished, stack) }
     }
 
     /// Returns the event that says what happened to a resource in its delete. `event_type` is one of the `Resource…` types.
-    pub fn resource(at: Millis, event_type: EventType, stack: &str, logical_id: &str, resource_type: &str) -> Self {
+    pub fn resource(at: Instant, event_type: EventType, stack: &str, logical_id: &str, resource_type: &str) -> Self {
         let [logical_id, resource_type] = [logical_id, resource_type].map(|name| Some(text::display(name)));
         Event { operation: Some("DELETE"), logical_id, resource_type, ..Event::new(at, event_type, stack) }
     }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{RunEvents, VERSION};
 use crate::id::execution::is_run_id;
 use crate::json::member;
-use crate::{Millis, StackKey, text};
+use crate::{Instant, StackKey, text};
 
 const MOST_RUNS: usize = 20;
 const INDEX_VERSION: u32 = 1;
@@ -19,7 +19,7 @@ struct Index<'a> {
     stack_name: &'a str,
     region: &'a str,
     runs: Vec<Box<RawValue>>,
-    last_modified: Millis,
+    last_modified: Instant,
 }
 
 pub struct NewIndex {

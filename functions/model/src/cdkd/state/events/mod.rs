@@ -6,7 +6,7 @@ mod index;
 pub use event::{Counts, Event, EventError, EventResult, EventType};
 pub use index::{failed_teardowns, with_run};
 
-use crate::Millis;
+use crate::Instant;
 
 /// The value of `cdkdVersion` in events and in the index.
 pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));
@@ -14,9 +14,9 @@ pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));
 #[derive(Clone, Debug)]
 pub struct RunEvents {
     pub run_id: String,
-    pub started_at: Millis,
+    pub started_at: Instant,
     /// When it ended; also the index's `lastModified`.
-    pub finished_at: Millis,
+    pub finished_at: Instant,
     pub result: EventResult,
     pub events: Vec<Event>,
 }

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Origin, Proof, Remnant, remnant_id, text_of};
+use crate::Instant;
 use crate::cdkd::id_case::{folded, is_same_id};
 use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc, bare_row};
 use crate::id::nesting;
@@ -88,7 +89,7 @@ impl Journal {
     }
 
     /// What its finished creates and replacements have made, each with the time of its deployment. The oldest come first.
-    pub(crate) fn finished(&self) -> Vec<(crate::Millis, Row)> {
+    pub(crate) fn finished(&self) -> Vec<(crate::Instant, Row)> {
         let mut finished = Vec::new();
         for segment in self.segments() {
             for operation in list(&segment["operations"]) {
@@ -99,7 +100,7 @@ impl Journal {
                     let name = text_of(operation, "logicalId");
                     let row = Remnant::new(Origin::Journal, name).into_row(name, operation);
                     finished.push((
-                        segment["timestamp"].as_u64().unwrap_or(0),
+                        Instant::from_json(&segment["timestamp"]).unwrap_or_default(),
                         Row { remnant: None, dependencies: Vec::new(), ..row },
                     ));
                 }
@@ -125,13 +126,13 @@ impl Journal {
 
     /// Returns the type and the IDs of the copies that a rollback has retained, each with the time of the segment that names it. Only
     /// version 2 has them.
-    pub(crate) fn retained_copies(&self) -> Vec<(crate::Millis, Row)> {
+    pub(crate) fn retained_copies(&self) -> Vec<(crate::Instant, Row)> {
         let mut copies = Vec::new();
         for segment in self.segments() {
             for copy in list(&segment["leftLiveCopies"]).iter().filter(|copy| !text_of(copy, "physicalId").is_empty()) {
                 let mut row = bare_row(text_of(copy, "logicalId"), text_of(copy, "resourceType"), text_of(copy, "physicalId"));
                 row.provisioned_by = serde_json::from_value(copy["provisionedBy"].clone()).unwrap_or_default();
-                copies.push((segment["timestamp"].as_u64().unwrap_or(0), row));
+                copies.push((Instant::from_json(&segment["timestamp"]).unwrap_or_default(), row));
             }
         }
         copies
@@ -351,7 +352,7 @@ fn row_of(operation: &Value, segment: &Value) -> Option<Row> {
             Some(policy) => resource["deletionPolicy"] = policy.clone(),
             None => {}
         }
-        remnant.recorded_at = segment["timestamp"].as_u64().filter(|at| *at > 0);
+        remnant.recorded_at = Instant::from_json(&segment["timestamp"]).filter(|at| at.is_set());
         let is_said_unique =
             operation["createdIdentifierUnique"] == true && !resource_type.starts_with("AWS::ServiceDiscovery::");
         if !UNIQUE_IDS.contains(&resource_type) && !is_said_unique {

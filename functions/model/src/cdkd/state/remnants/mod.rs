@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::{RETAINED_BY_REQUEST, Row, StateDoc, bare_row, row};
 use crate::cdkd::id_case::{folded, is_same_id};
 use crate::cdkd::identity::identities;
-use crate::{Millis, json, text};
+use crate::{Instant, json, text};
 
 /// What Ebb knows about a remnant in addition to its row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub struct Remnant {
     /// Its logical ID in the template.
     pub logical_id: String,
     /// When cdkd recorded it. A resource that AWS created later is another one.
-    pub recorded_at: Option<Millis>,
+    pub recorded_at: Option<Instant>,
     pub proof: Proof,
     /// Whether its replacement promised a final snapshot, which `skipFinalSnapshot` alone does not waive.
     pub owes_snapshot: bool,
@@ -77,7 +77,7 @@ impl Remnant {
 
     /// Returns the remnant with which a teardown deletes a leftover.
     /// A resource that AWS created after `recorded_at` is another one.
-    pub fn leftover(logical_id: &str, recorded_at: Millis, proof: Proof) -> Remnant {
+    pub fn leftover(logical_id: &str, recorded_at: Instant, proof: Proof) -> Remnant {
         Remnant { recorded_at: Some(recorded_at), proof, ..Remnant::new(Origin::Leftover, logical_id) }
     }
 

@@ -7,6 +7,7 @@ use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
 
 use super::{Origin, Proof, Remnant, remnant_id, text_of, value_of};
+use crate::Instant;
 use crate::cdkd::state::trim::row_with;
 use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
 
@@ -90,7 +91,7 @@ fn row_of(raw: &RawValue) -> Row {
     let id = remnant_id(name, MARK, &[resource_type, text_of(&resource, "physicalId")]);
     let policy = policy(&entry);
     let remnant = Remnant {
-        recorded_at: entry["supersededAt"].as_u64().filter(|at| *at > 0),
+        recorded_at: Instant::from_json(&entry["supersededAt"]).filter(|at| at.is_set()),
         proof: match entry.get("identity") {
             Some(token) => Proof::Needed { token: token.as_str().map(str::to_owned) },
             None => Proof::NotNeeded,

@@ -14,7 +14,7 @@ fn a_span_has_one_resource_and_nothing_else() {
         let first = doc(text, layout);
         let key = StackKey::new("cdkd", "S", "us-east-1");
         let gone: BTreeSet<&str> = first.ids().step_by(3).collect();
-        let trimmed = first.trim(&gone, &BTreeSet::new(), 7, &key);
+        let trimmed = first.trim(&gone, &BTreeSet::new(), Instant::from_millis(7), &key);
         let second = StateDoc::parse(&trimmed, Layout::Regional).unwrap();
         assert_eq!(second.resource_count(), first.resource_count() - gone.len());
         for (doc, body) in [(&first, text.as_bytes()), (&second, &trimmed)] {

@@ -1,8 +1,9 @@
 use std::collections::BTreeSet;
 
 use super::*;
+use crate::Instant;
 
-const AT: crate::Millis = 1_770_000_000_123;
+const AT: Instant = Instant::from_millis(1_770_000_000_123);
 
 fn trimmed(doc: &StateDoc, deleted: &[&str], key: &StackKey) -> String {
     String::from_utf8(doc.trim(&deleted.iter().copied().collect::<BTreeSet<_>>(), &BTreeSet::new(), AT, key)).unwrap()

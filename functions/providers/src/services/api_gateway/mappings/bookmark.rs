@@ -2,7 +2,7 @@
 //! So it has digests instead of names, and the search reads the domains in the order of their digests. A bookmark stays valid
 //! when other stacks add or delete domains.
 
-use ebb_model::text;
+use ebb_model::{Instant, text};
 use serde::{Deserialize, Serialize};
 
 use super::domains::Domain;
@@ -23,7 +23,7 @@ pub(super) struct Bookmark {
     /// The digest of the last domain that was read.
     position: String,
     /// When that domain was read.
-    at: Millis,
+    at: Instant,
     /// The domains up to there that had a mapping to the resource.
     with_mappings: Vec<String>,
     /// The last call did not get any further. The next one then waits for no other check.
@@ -51,7 +51,7 @@ impl Bookmark {
     }
 
     /// Moves the bookmark behind a domain that was just read, unless it is full.
-    pub(super) fn advance(&mut self, domain: &Domain, has_mapping: bool, now: Millis) {
+    pub(super) fn advance(&mut self, domain: &Domain, has_mapping: bool, now: Instant) {
         if self.with_mappings.len() < MOST {
             self.position = digest(domain, POSITION);
             self.at = now;

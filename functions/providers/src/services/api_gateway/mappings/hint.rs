@@ -9,9 +9,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use ebb_model::cdkd::keys::sweep_hints;
-use ebb_model::{BucketError, Put, When};
+use ebb_model::{BucketError, Instant, Put, When};
 use serde::{Deserialize, Serialize};
 
 use super::bookmark::Bookmark;
@@ -22,9 +23,9 @@ use crate::prelude::*;
 /// The version of the stored form. Ebb neither uses nor overwrites a hint of another one.
 const VERSION: u64 = 1;
 /// How long a reading counts, from its beginning.
-const LASTS: Millis = 60_000;
+const LASTS: Duration = Duration::from_mins(1);
 /// A check reads for ten seconds at most. After this time, its worker has probably been killed.
-const CLAIM_LASTS: Millis = 15_000;
+const CLAIM_LASTS: Duration = Duration::from_secs(15);
 /// The time between two looks at a hint that another check has claimed.
 const POLL: Duration = Duration::from_secs(1);
 
@@ -34,7 +35,7 @@ const POLL: Duration = Duration::from_secs(1);
 pub(super) struct Hint {
     version: u64,
     /// When a check began a reading that it has not stored yet.
-    claimed_at: Option<Millis>,
+    claimed_at: Option<Instant>,
     /// By [`Domain::key`]. A reading that is throttled or out of time stores what it has, and the next check continues it.
     domains: BTreeMap<String, Reading>,
 }
@@ -42,13 +43,13 @@ pub(super) struct Hint {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Reading {
-    began_at: Millis,
+    began_at: Instant,
     apis: BTreeSet<String>,
 }
 
 impl Reading {
     /// Says whether the reading began less than a minute ago, and so is still valid.
-    fn counts(&self, now: Millis) -> bool {
+    fn counts(&self, now: Instant) -> bool {
         now.abs_diff(self.began_at) < LASTS
     }
 }
@@ -64,12 +65,12 @@ impl Hint {
     }
 
     /// The APIs that the domain mapped within the last minute. `None` if that is unknown.
-    pub(super) fn apis(&self, domain: &Domain, now: Millis) -> Option<&BTreeSet<String>> {
+    pub(super) fn apis(&self, domain: &Domain, now: Instant) -> Option<&BTreeSet<String>> {
         self.domains.get(&domain.key()).filter(|reading| reading.counts(now)).map(|reading| &reading.apis)
     }
 
     /// Says whether a check has begun a reading within the last 15 seconds, and has not stored it yet.
-    fn is_claimed(&self, now: Millis) -> bool {
+    fn is_claimed(&self, now: Instant) -> bool {
         self.claimed_at.is_some_and(|at| now.abs_diff(at) < CLAIM_LASTS)
     }
 }
@@ -135,7 +136,7 @@ impl HintFile<'_> {
     }
 
     /// Reads the domains that the hint lacks, stores them, and gives the claim up.
-    async fn renew(&self, mut hint: Hint, began_at: Millis, etag: String) -> Hint {
+    async fn renew(&self, mut hint: Hint, began_at: Instant, etag: String) -> Hint {
         hint.domains.retain(|_, reading| reading.counts(began_at));
         for domain in self.wanted {
             if hint.domains.contains_key(&domain.key()) || !self.cx.has_time() {

@@ -1,5 +1,7 @@
 //! Failures: how long Ebb retries each of them, and what it reports for the others.
 
+use std::time::Duration;
+
 use ebb_model::{DeleteError, ErrorKind, Progress};
 use serde_json::json;
 
@@ -67,7 +69,7 @@ async fn the_wait_for_a_conflict_has_its_end() {
     bench.pass(100);
     round(&mut bench, "ResourceConflict", "x").await.unwrap();
     let later = bench.callback_context.error.clone().unwrap();
-    assert_eq!((later.in_use, later.until), (true, Some(first.since + 600_000)));
+    assert_eq!((later.in_use, later.until), (true, Some(first.since + Duration::from_mins(10))));
 }
 
 #[tokio::test]

@@ -1,4 +1,4 @@
-use ebb_model::{Code, ErrorKind, Progress};
+use ebb_model::{Code, ErrorKind, Instant, Progress};
 use serde_json::{Value, json};
 
 use super::seconds;
@@ -93,7 +93,7 @@ async fn a_service_that_is_not_active_is_polled() {
 async fn a_service_that_was_created_after_the_deployment_is_not_deleted() {
     let created = |at: u64| json!({ "services": [{ "serviceName": "web", "status": "ACTIVE", "createdAt": at }] });
     let mut bench = service();
-    bench.deployed_at = 1_764_500_000_000;
+    bench.deployed_at = Instant::from_millis(1_764_500_000_000);
     let refused = bench.next(Script::new().json(DESCRIBE, 200, created(1_764_500_100))).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
     let script = Script::new().json(DESCRIBE, 200, created(1_764_400_000)).json(UPDATE, 200, json!({}));

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_model::{BucketErrorKind, Clock};
+use ebb_model::{BucketErrorKind, Clock, Instant};
 use ebb_testing::VirtualClock;
 use proptest::prelude::*;
 
@@ -19,7 +19,7 @@ struct Store {
 
 impl Store {
     fn with(keys: BTreeSet<String>) -> Store {
-        Store { earlier_keys: Some(keys.clone()), keys, failing: None, clock: VirtualClock::starting_at(0) }
+        Store { earlier_keys: Some(keys.clone()), keys, failing: None, clock: VirtualClock::starting_at(Instant::EPOCH) }
     }
 }
 
@@ -32,7 +32,7 @@ impl Pages for Store {
             return Err(BucketErrorKind::Unavailable.error("ListObjectsV2", prefix, "SlowDown", ""));
         }
         let next = rest.next().and(keys.last().cloned());
-        Ok(Listing::new(keys.into_iter().map(|key| ListedObject { key, etag: String::new(), written_at: 0 }), next))
+        Ok(Listing::new(keys.into_iter().map(|key| ListedObject { key, etag: String::new(), written_at: Instant::EPOCH }), next))
     }
 
     async fn folders(&self, prefix: Option<&str>, after: Option<&str>) -> Result<Vec<String>, BucketError> {
@@ -74,7 +74,7 @@ fn previews(previews: usize, files: usize) -> Store {
 async fn a_year_of_previews_takes_five_round_trips_and_a_small_prefix_one() {
     for (stacks, files, trips) in [(2500, 12, 5), (80, 12, 1), (2500, 1, 3)] {
         let store = previews(stacks, files);
-        assert_eq!((list(&store, "cdkd/", 1000).await.unwrap().len(), store.clock.now()), (stacks * files, trips));
+        assert_eq!((list(&store, "cdkd/", 1000).await.unwrap().len(), store.clock.now().as_millis()), (stacks * files, trips));
     }
 }
 

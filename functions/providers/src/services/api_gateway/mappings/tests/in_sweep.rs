@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ebb_model::provider::blockers::Checked;
-use ebb_model::{BucketError, BucketErrorKind};
+use ebb_model::{BucketError, BucketErrorKind, Instant};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 
 use super::super::hint::Hint;
@@ -99,10 +99,10 @@ async fn a_check_waits_for_a_claim_and_takes_it_over_when_it_expires() {
 #[tokio::test]
 async fn a_check_does_not_wait_in_vain_twice() {
     let (mut bench, bucket) = in_sweep();
-    let claim = |at: Millis| bucket.raw_put(KEY, json!({"version": 1, "claimedAt": at, "domains": {}}).to_string());
-    claim(1_765_000_000_000);
+    let claim = |at: Instant| bucket.raw_put(KEY, json!({"version": 1, "claimedAt": at, "domains": {}}).to_string());
+    claim(Instant::from_millis(1_765_000_000_000));
     bench.callback_context = check(&bench, list()).await.bookmark.unwrap().into();
-    claim(1_765_000_010_000);
+    claim(Instant::from_millis(1_765_000_010_000));
     assert!(refuses(&check(&bench, read_all(Script::new(), "api1")).await.preflight));
 }
 
