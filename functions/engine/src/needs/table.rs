@@ -10,7 +10,7 @@
 //! If the instance stays because another stack uses it, the cause is `Neighbour`. Then it must continue to work, so the role is
 //! retained, too.
 //!
-//! A run for leftovers follows three more links, which `causes/leftovers.rs` adds: from a secret to the database that it
+//! A run for leftovers follows three more links, which `retention/among_leftovers.rs` adds: from a secret to the database that it
 //! was attached to, from a cluster to its instances whatever the cause, and from an entry to what a mark or a stored need names.
 
 use super::Link;

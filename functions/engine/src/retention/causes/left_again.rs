@@ -22,7 +22,7 @@ impl ChosenLeftovers {
     /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides. But about
     /// a log group, the stack that has recorded it decides, and not one that has only written to it.
     pub fn add_list(&mut self, run: &Run, other_stack: &StackRef, list: &List) {
-        let mut findings = Vec::new();
+        let (mut findings, mut recorded) = (Vec::new(), Vec::new());
         let own =
             Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::from_entry(entry, &run.region))));
         for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
@@ -44,7 +44,7 @@ impl ChosenLeftovers {
                 } else if entry.is_of_writer() && other.is_recorded_log_group() {
                     let why = format!("{place} has recorded it, so Ebb deletes it only as a leftover of that stack");
                     // A reason that advises a flag or a confirmation would mislead.
-                    findings.push(Finding::new(id, Code::StillNeeded, why).ranked(Rank::OverOptions).noting(Note::LeftAgain));
+                    recorded.push(Finding::new(id, Code::StillNeeded, why).ranked(Rank::OverOptions).noting(Note::LeftAgain));
                 } else if entry.is_recorded_log_group() && other.is_of_writer() {
                     // The time to undo counts from the last writer.
                     if let Some(why) = other.too_young(run) {
@@ -67,7 +67,8 @@ impl ChosenLeftovers {
                 }
             }
         }
-        self.left_again.extend(findings);
+        // These come last, so that they do not hide a choice in the same list.
+        self.left_again.extend(findings.into_iter().chain(recorded));
     }
 
     /// Applies the `retained.json` of `stack`. `None` is a file that Ebb cannot read, and so cannot change.

@@ -55,7 +55,12 @@ pub(super) fn for_survivors(state: &IndexedRun<'_>) -> Vec<Finding> {
         if state.graph.position(holder).is_some_and(|holder| stays(state, holder)) {
             let why = format!("is used by {holder}, which is retained");
             let open = state.rows().filter(|(node, row)| row.is_open() && needed.contains(state.id(*node)));
-            findings.extend(open.map(|(node, _)| Finding::new(state.id(node), Code::HoldsRetained, &why)));
+            for (node, _) in open {
+                // The run has already warned that the confirmation deletes it.
+                if !state.record.overrides_needs_of(&state.graph.nodes()[node]) {
+                    findings.push(Finding::new(state.id(node), Code::HoldsRetained, &why));
+                }
+            }
         }
     }
     findings

@@ -237,7 +237,7 @@ pub(crate) fn apply_answers(state: &mut IndexedRun<'_>, answers: Answers<'_>) ->
     let evidence = Evidence { answers, ..Evidence::from_neighbours(&no_neighbours) };
     let has_retained = evidence.write_all(FROM_AWS, state).has_retained;
     if has_retained {
-        evidence.write_all(&[OwnCause::NeededBySurvivor], state);
+        evidence.write_all(&[OwnCause::NeededBySurvivor, OwnCause::AliasOfKey], state);
     }
     has_retained
 }

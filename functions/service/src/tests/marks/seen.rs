@@ -207,11 +207,13 @@ async fn an_alias_of_another_region_holds_nothing_here() {
 
 #[tokio::test(start_paused = true)]
 async fn an_old_key_stays_with_a_table_that_is_retained_for_a_doubt_during_the_check() {
-    for (is_in_doubt, expected) in [(true, &[][..]), (false, &["Key", "Table"])] {
+    for (is_in_doubt, is_confirmed, expected) in
+        [(true, false, &[][..]), (true, true, &["Key"]), (false, false, &["Key", "Table"])]
+    {
         let fixture = Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")]);
         leave_table(&fixture, "Orders", KEY).await;
         deploy(&fixture, "B", json!({"Key": key(KEY), "Table": table("Orders", NEW_KEY)}));
-        let run = delete_retained("B");
+        let run = Run { confirm_resources: Vec::from_iter(is_confirmed.then(|| "Key".to_owned())), ..delete_retained("B") };
         fixture.put_lock(&run.key(), &run, None);
         let mut segment = Segment::new(&fixture, run.clone());
         let mut answer = segment.plan().await;
@@ -228,6 +230,6 @@ async fn an_old_key_stays_with_a_table_that_is_retained_for_a_doubt_during_the_c
                 answer.tasks.iter().map(|task| TaskResult::new(&task.id, task.step, outcome(task))).collect();
             answer = segment.plan().await;
         }
-        assert_eq!(deleted(&fixture.record(&run)), expected, "{is_in_doubt}");
+        assert_eq!(deleted(&fixture.record(&run)), expected, "{is_in_doubt} {is_confirmed}");
     }
 }
