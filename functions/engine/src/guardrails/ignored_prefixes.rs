@@ -1,4 +1,4 @@
-//! Says which prefixes of the state bucket the administrator has told Ebb to ignore.
+//! Says which prefixes of the state bucket the installation ignores.
 
 use ebb_model::text::glob;
 use globset::{Error, GlobSet};

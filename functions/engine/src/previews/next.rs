@@ -22,7 +22,7 @@ pub enum Mode {
     Delete,
 }
 
-/// Holds what a run was told to do with all its previews.
+/// Holds the options of the command that apply to all its previews.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Orders {
     pub mode: Mode,

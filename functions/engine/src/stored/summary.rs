@@ -19,7 +19,7 @@ pub struct StateSummary {
     pub region: Option<String>,
     /// When it was last written, according to the state.
     pub last_modified: Option<Instant>,
-    /// What the metadata of a state that was torn down in part says. Whoever reads the object sets this.
+    /// The last deployment before a partial teardown. The code that reads the state takes it from the S3 metadata.
     pub before_teardown: Option<Deployment>,
     pub nested: bool,
     pub termination_protection: bool,

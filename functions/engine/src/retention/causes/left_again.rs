@@ -1,4 +1,4 @@
-//! Finds the leftovers that someone has adopted and left again. Whoever has left one last decides about it.
+//! Finds the leftovers that another stack has adopted and left again. The latest entry decides whether one stays.
 //!
 //! For example, a preview left a table in January. `Staging` imported it, and retained it yesterday. The preview's entry is old enough
 //! for a sweep, but the table stays until that of `Staging` is.
