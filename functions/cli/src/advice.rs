@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-pub(crate) use ebb_model::request::flags::with_flags;
+pub(crate) use ebb_model::message::with_flags;
 use ebb_model::{Request, StackRef};
 pub(crate) use ebb_render::command::NextCommand;
 use ebb_render::command::{Command, Ebb, InTerminal};

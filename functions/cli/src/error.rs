@@ -1,6 +1,6 @@
 //! Why a command ends early. Each message is one sentence that names the fix.
 
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::{RunError, RunResult, text};
 use ebb_render::command::NextCommand;
 use serde_json::{Value, json};

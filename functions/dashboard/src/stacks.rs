@@ -2,6 +2,7 @@
 
 use ebb_api::list::{LastTeardown, ListedStack, OtherLock, Stacks};
 use ebb_api::saving::saved::SavedInStack;
+use ebb_model::message::with_short_names;
 use ebb_model::{is_region, is_stack_name};
 use ebb_render::actions::RunToStop;
 use ebb_render::list::{Statement, needs_attention, stack_outlook, urgency};
@@ -144,7 +145,7 @@ fn left(stack: &str, last: &LastTeardown, why: &str, widget: &Widget<'_>) -> Mar
     let has_counts = matches!(output.result, RunResult::Partial | RunResult::Interrupted);
     let mut lines = causes(stack, &output.left, &output.message);
     for line in &mut lines {
-        *line = output.short_names.in_text(stack, line);
+        *line = with_short_names(line, stack, &output.short_names);
     }
     html! {
         @if has_counts { div.small.soft { (sentence(why)) } }

@@ -9,7 +9,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::outcome::{LeftResource, Plan};
 use ebb_model::aws::links;
 use ebb_model::cause::reason::WayOut;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
 use ebb_model::{Code, Instant, Request, RequestOption, Scope};
 use ebb_render::command::{Ebb, markup};

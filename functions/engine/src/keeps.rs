@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::time::date::end_of;
 use ebb_model::time::{days, words};
 use ebb_model::{Instant, Refusal, Result, StackKey, root_of, text};
@@ -143,7 +143,7 @@ mod tests {
         ] {
             let kept = serde_json::to_vec(&Kept::new(Instant::EPOCH + days(20_000), words, words, Instant::EPOCH)).unwrap();
             let refusal = check(&kept, Instant::EPOCH).unwrap_err();
-            let shown = ebb_model::request::flags::with_flags(&format!("`prefix`: {refusal}. Use goesWith"));
+            let shown = ebb_model::message::with_flags(&format!("`prefix`: {refusal}. Use goesWith"));
             assert_eq!(shown.matches(words).count(), 2, "{shown}");
             assert!(shown.starts_with("--state-prefix: ") && shown.ends_with("Use --goes-with"), "{shown}");
         }

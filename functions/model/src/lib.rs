@@ -5,6 +5,7 @@
 //! | `id` | ARNs, and the names of accounts, executions, stacks and resources |
 //! | `time` | the clock, dates and ages, and the words for them |
 //! | `text`, `json` | texts that are safe to display, patterns, and JSON |
+//! | `message` | the parts of a message, and their words for the console and for the command |
 //! | `cause` | results, refusals, reason codes and warnings |
 //! | `request` | what a request may say, and the run that it becomes |
 //! | `cdkd` | cdkd's files: states, journals, events, and the history that they show |
@@ -19,6 +20,7 @@ pub mod cdkd;
 pub mod id;
 pub mod json;
 pub mod log_groups;
+pub mod message;
 pub mod provider;
 pub mod pull_request;
 pub mod request;

@@ -3,7 +3,7 @@
 //! The commands name each entry by its whole ID. Several entries can share any other name, and a mail is read later.
 
 use ebb_engine::sweep::stuck::{KEY_OF_UNKNOWN_DATA, Orphans, StuckLeftover};
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, OnlyLeftovers};
 use ebb_model::text::{it_or_them, sentence};
 use ebb_model::{Instant, Request, RequestOption, is_stack_name};

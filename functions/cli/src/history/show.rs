@@ -7,6 +7,7 @@ use ebb_api::history::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind,
 use ebb_api::outcome::Outcome;
 use ebb_api::tone;
 use ebb_engine::sweep::stuck::StuckLeftover;
+use ebb_model::message::with_short_names;
 use ebb_model::text::count;
 use ebb_model::time::days;
 use ebb_model::{RequestOption, RunResult, text};
@@ -200,7 +201,11 @@ fn about(left: &LeftStack, places: Places) -> Problem {
         name: left.stack.stack.clone(),
         place: place_of(&left.stack, places),
         owner: left.owner.clone(),
-        details: vec![left.short_names.in_text(&left.stack.stack, &said(left.message.as_deref().unwrap_or(&left.code)))],
+        details: vec![with_short_names(
+            &said(left.message.as_deref().unwrap_or(&left.code)),
+            &left.stack.stack,
+            &left.short_names,
+        )],
         ..Problem::default()
     }
 }

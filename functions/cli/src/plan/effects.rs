@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_engine::plan::{Affected, EffectGroup, EffectKind};
+use ebb_model::message::with_short_names;
 use ebb_model::request::{label, short_id};
 use ebb_model::text::count;
 use ebb_model::{RequestOption, Scope, text};
@@ -209,7 +210,7 @@ impl StackEffect<'_> {
             kind if !kind.is_harmful() && detail == Detail::Overview => None,
             // Only the installation knows the waiting period.
             EffectKind::KeyDeleted if !detail.is_whole() => Some(said(&self.group.what)),
-            _ => affected.explanation().map(|why| self.plan.names.in_text(&self.plan.stack, &said(&why))),
+            _ => affected.explanation().map(|why| with_short_names(&said(&why), &self.plan.stack, &self.plan.names)),
         }
     }
 

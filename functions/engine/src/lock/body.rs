@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::{Instant, Run, text};
 use serde::Serialize;
 use serde_json::{Value, json};

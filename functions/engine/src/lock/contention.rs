@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ebb_model::cause::refusal::Locked;
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::{Part, verbatim};
 use ebb_model::time::{rounded_up, words};
 use ebb_model::{Instant, Refusal, Run, RunError, StackKey, Target, text};
 use serde::Serialize;
@@ -104,11 +104,11 @@ impl Contention {
             message += "; its holder is probably still running";
         }
         if let Some(input) = unlock.to_json() {
-            let offer = format!(". If the holder is dead, invoke the lock-keeper with {input}");
-            message += match message.len() + offer.len() <= text::MAX_TEXT {
-                true => &offer,
-                false => ". If the holder is dead, remove the lock with events/force-unlock.json",
-            };
+            let mut offer = Part::IfHolderIsDead(&format!("invoke the lock-keeper with {input}")).to_string();
+            if message.len() + offer.len() > text::MAX_TEXT {
+                offer = Part::IfHolderIsDead("remove the lock with events/force-unlock.json").to_string();
+            }
+            message += &offer;
         }
         message
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cdkd::kms::{alias_and_key, is_data, key_id};
 use ebb_model::id::nesting;
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::request::label::{ShortNames, short_type};
 use ebb_model::request::resource_names::{PossibleResource, resolve_typed_in, short_names};
 use ebb_model::request::saving::ChosenData;

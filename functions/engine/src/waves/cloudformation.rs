@@ -15,7 +15,7 @@ use ebb_model::cdkd::bucket_folder::Folder;
 use ebb_model::cdkd::cloudformation_id::{fingerprint, is_whole_address, other_id};
 use ebb_model::cdkd::history::PastRun;
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::request::label;
 use ebb_model::{Code, Preflight, Refusal, RequestOption, Row, Run, RunError, Scope};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::request::flags::{verbatim, with_flags};
+use ebb_model::message::{verbatim, with_flags};
 use ebb_model::request::label;
 use ebb_model::{Code, Refusal, Run, RunError, text};
 use indexmap::IndexMap;

@@ -179,23 +179,19 @@ impl ShortNames {
         }
     }
 
-    /// A message or a warning of an output, with short names in place of IDs.
-    pub fn in_text(&self, stack: &str, message: &str) -> String {
-        let mut message = message.to_owned();
-        for (id, name) in &self.0 {
-            message = message.replace(&format!("{name} ({id})"), &text::display(name));
-        }
-        let mut words = Vec::new();
-        for word in message.split(' ') {
-            let id = word.trim_matches(['.', ',', ';', ':', '(', ')']);
-            // Without a stack or a hash, an ID can be an ordinary word.
-            let is_id = id.contains('/') || without_hash(id) != id;
-            match self.0.get(short_id(stack, id)) {
-                Some(name) if is_id => words.push(word.replace(id, &text::display(name))),
-                _ => words.push(word.to_owned()),
-            }
-        }
-        words.join(" ")
+    /// If `text` begins with the long name of a resource, such as `Api/Jobs (ApiJobs4F2A)`, returns its short name and the rest.
+    pub(crate) fn long_name_at_start<'a>(&self, text: &'a str) -> Option<(&str, &'a str)> {
+        self.0.iter().find_map(|(id, name)| {
+            let rest = text.strip_prefix(name.as_str())?.strip_prefix(" (")?.strip_prefix(id.as_str())?.strip_prefix(')')?;
+            Some((name.as_str(), rest))
+        })
+    }
+
+    /// Returns the short name of the resource whose ID is this word of a message.
+    pub(crate) fn of_word(&self, stack: &str, word: &str) -> Option<&str> {
+        // Without a stack or a hash, an ID can be an ordinary word.
+        let is_id = word.contains('/') || without_hash(word) != word;
+        if is_id { self.0.get(short_id(stack, word)).map(String::as_str) } else { None }
     }
 
     /// Those whose IDs are in the JSON of an output, as far as it has room for them.
@@ -277,14 +273,6 @@ mod tests {
             assert_eq!(names().in_flag("Shop", short_id("Shop", id)), expected);
             assert!(Named::new(id, path).answers_to("Shop", expected), "{id}");
         }
-    }
-
-    #[test]
-    fn a_message_gets_short_names_only_for_whole_ids_of_its_stack() {
-        let message = "Shop/ZoneA5DE4B68 stays: Api/Jobs (ApiJobs4F2A) needs ZoneA5DE4B68.";
-        assert_eq!(names().in_text("Shop", message), "Zone stays: Api/Jobs needs Zone.");
-        let others = "Web/ZoneA5DE4B68, Shop-ZoneA5DE4B68 and Task79114B6B";
-        assert_eq!(names().in_text("Shop", others), others);
     }
 
     #[test]

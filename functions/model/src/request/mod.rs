@@ -3,7 +3,6 @@
 mod after_plans;
 pub mod context;
 mod execution_name;
-pub mod flags;
 mod force_unlock;
 pub mod input;
 pub mod json;

@@ -11,8 +11,8 @@ mod parts;
 use std::collections::BTreeSet;
 
 use ebb_model::aws::Defaults;
+use ebb_model::message::with_flags;
 use ebb_model::request::DEFAULT_ROLE;
-use ebb_model::request::flags::with_flags;
 use ebb_model::{ExecutionArn, Request, RequestOption, StackRef, account_of_role, is_account, is_stack_name, text};
 use maud::{Markup, html};
 pub use other_tools::quoted_whole;

@@ -1,5 +1,5 @@
 use ebb_model::aws::Defaults;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::{Request, RequestOption};
 use serde_json::{Value, json};
 

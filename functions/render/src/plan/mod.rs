@@ -4,7 +4,7 @@
 mod tests;
 
 use ebb_engine::plan::{Affected, EffectGroup};
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::request::label;
 use ebb_model::text;
 use ebb_model::text::sentence;

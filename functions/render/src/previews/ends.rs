@@ -5,7 +5,7 @@ use ebb_engine::previews::Preview;
 use ebb_engine::previews::progress::Deleted;
 use ebb_engine::previews::records::Attention;
 use ebb_model::id::nesting;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::{RunResult, StackRef, text};
 
 use super::stays::ambiguities;

@@ -8,7 +8,7 @@ use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::Status;
 use ebb_model::aws::links;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::request::label::short_type;
 use ebb_model::text::{count, sentence};
 use ebb_model::time::words::{duration, period};

@@ -13,7 +13,7 @@ mod tests;
 use ebb_api::outcome::Outcome;
 use ebb_model::RunResult;
 use ebb_model::cause::crash::Crash;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_model::text::sentence;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
 pub use refusal::causes_above_commands;

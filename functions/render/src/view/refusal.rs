@@ -4,6 +4,7 @@ use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
 use ebb_model::cause::refusal::{Used, UsedBy};
+use ebb_model::message::with_short_names;
 use ebb_model::text::{count, sentence};
 use ebb_model::{Request, text};
 
@@ -40,7 +41,7 @@ impl ResultView {
     #[must_use]
     pub fn with_short_names(mut self, output: &RunOutput) -> ResultView {
         for words in self.warnings.iter_mut().chain(self.next_step.as_mut()).chain([&mut self.message]) {
-            *words = output.short_names.in_text(&self.name, words);
+            *words = with_short_names(words, &self.name, &output.short_names);
         }
         self
     }
@@ -85,7 +86,7 @@ pub fn causes_above_commands(stack: &str, output: &RunOutput) -> Vec<String> {
         return why_all_left(&output.left, stack, Naming::Short(&output.short_names));
     }
     let cause = gist(output).unwrap_or_else(|| said(&output.message));
-    let Some(used_by) = users(output) else { return vec![output.short_names.in_text(stack, &cause)] };
+    let Some(used_by) = users(output) else { return vec![with_short_names(&cause, stack, &output.short_names)] };
     let uses = Vec::from_iter(rows(used_by, stack, output).iter().map(|row| format!("{} uses {}", row.stacks, row.text)));
     let mut lines = vec![format!("{}.", text::first(&uses, MAX_IN_A_LIST, "; "))];
     lines.extend(used_by.notes.iter().map(|note| said(note)));
@@ -142,7 +143,7 @@ mod tests {
         let cause = "deleteLogs, files: it holds 3 objects (DataGuard). Nothing was deleted";
         let output = RunOutput { gist: Some(cause.to_owned()), ..RunOutput::default() };
         assert_eq!(causes_above_commands("S", &output), [format!("{cause}.")]);
-        let whole = said(&format!("{}: it holds 3 objects. Set deleteData", ebb_model::request::flags::verbatim("deleteLogs")));
+        let whole = said(&format!("{}: it holds 3 objects. Set deleteData", ebb_model::message::verbatim("deleteLogs")));
         assert!(whole.contains("deleteLogs") && whole.contains("Set --delete-data"), "{whole}");
     }
 }

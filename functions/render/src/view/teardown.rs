@@ -6,7 +6,7 @@ use ebb_engine::RunOutput;
 use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_engine::outcome::{LeftResource, NextInput, hint_at_protect_tag};
 use ebb_engine::stored::record::Counts;
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::{with_flags, with_short_names};
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::text::count;
@@ -195,7 +195,7 @@ fn why_left_as(resource: &LeftResource, stack: &str, names: Naming<'_>) -> Strin
     };
     let mut reason = resource.reason.as_deref().map(with_flags);
     if let Naming::Short(short) = names {
-        reason = reason.map(|words| short.in_text(stack, &words));
+        reason = reason.map(|words| with_short_names(&words, stack, short));
     }
     // People search for the code. The reason of a guarded resource has a finer one.
     let is_new = |code: &&str| reason.iter().all(|words| !words.contains(code) && *code != Code::Guarded.name());

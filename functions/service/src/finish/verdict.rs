@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_engine::{ResourceRecord, RunOutput, RunRecord, Status};
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::text::count;
 use ebb_model::{RunError, RunResult, Scope, text};
 use ebb_render::report::output::causes;

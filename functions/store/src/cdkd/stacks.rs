@@ -8,6 +8,7 @@ use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::cdkd::state::peek_region;
 use ebb_model::id::nesting;
+use ebb_model::message::Part;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{
     Bucket, BucketError, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name,
@@ -115,7 +116,8 @@ fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
     let near: Vec<&StackRef> = near.take(MAX_NAMED).collect();
     let Some(StackRef { stack, region }) = near.first() else { return String::new() };
     let named: Vec<String> = near.iter().map(|listed| format!("{} in {}", listed.stack, listed.region)).collect();
-    format!(r#". Did you mean {}? Then start again with "stack": "{stack}", "region": "{region}""#, named.join(" or "))
+    let json = format!(r#" "{stack}", "region": "{region}""#);
+    format!(". Did you mean {}?{}", named.join(" or "), Part::StartAgainFor(&json))
 }
 
 /// Lists every key under `prefix`.

@@ -10,7 +10,7 @@ use ebb_engine::Node;
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::saving::{Choices, FoundChoice, NamedData, StackRecords};
 use ebb_engine::stored::mark::Holder;
-use ebb_model::request::flags::verbatim;
+use ebb_model::message::verbatim;
 use ebb_model::{Result, Run, text};
 
 use super::{Saver, read, saved_stack};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_model::request::flags::with_flags;
+use ebb_model::message::with_flags;
 use ebb_tests::team::STACKS;
 use serde_json::{Value, json};
 

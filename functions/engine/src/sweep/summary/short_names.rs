@@ -1,6 +1,7 @@
 //! The sentences of a sweep's output have logical IDs, for programs. People read them with the short names of the resources.
 
 use ebb_model::cause::warning::Warning;
+use ebb_model::message::with_short_names;
 use ebb_model::request::label::ShortNames;
 
 use super::{LocationOutcome, MAX_OUTPUT, SweepOutput};
@@ -53,7 +54,7 @@ impl SweepOutput {
             texts.extend(self.excluded.iter_mut().filter(|one| one.stack == *stack).map(|one| &mut one.reason));
             texts.extend(self.warning_groups.iter_mut().filter(|group| group.count > 0).map(|group| &mut group.text));
             for text in texts {
-                *text = names.in_text(stack, text);
+                *text = with_short_names(text, stack, names);
             }
         }
         self

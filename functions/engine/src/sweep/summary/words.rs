@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ebb_model::message::Part;
 use ebb_model::text::count;
 use ebb_model::{RequestOption, RunResult, Scope, text};
 use serde::{Deserialize, Serialize};
@@ -174,7 +175,7 @@ pub(super) fn next_step(
 
 /// Says what to do next about the chosen stacks, such as how to confirm a dry run.
 fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
-    let again = format!(r#"start the sweep again with "confirm": "{}" instead of "dryRun": true"#, sweep.name);
+    let again = format!("start the sweep again {}", Part::ConfirmSweep(&sweep.name));
     match result {
         RunResult::Partial => "remove each cause, or keep the stacks that are to stay, and then start the sweep again".to_owned(),
         RunResult::DryRun if unreadable > 0 => {

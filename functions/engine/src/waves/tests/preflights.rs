@@ -426,6 +426,6 @@ fn a_refusal_has_each_cause_once_and_takes_no_name_for_a_flag() {
     bench.plan(&[guarded(&bench, "deleteLogs"), guarded(&bench, "files")]);
     let output = crate::RunOutput::default().with_error(bench.record.run_error.unwrap());
     assert_eq!(output.gist.unwrap(), "deleteLogs, files: it holds 3 objects (DataGuard). Nothing was deleted");
-    let whole = ebb_model::request::flags::with_flags(&output.message);
+    let whole = ebb_model::message::with_flags(&output.message);
     assert!(whole.contains("deleteLogs") && whole.contains("Set --delete-data"), "{whole}");
 }
