@@ -7,7 +7,7 @@ use ebb_model::cdkd::keys::kept_folder;
 use ebb_model::message::verbatim;
 use ebb_model::time::date::end_of;
 use ebb_model::time::{days, words};
-use ebb_model::{Instant, Refusal, Result, StackKey, root_of, text};
+use ebb_model::{Detail, Instant, Refusal, Result, StackKey, root_of, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -116,17 +116,23 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Instant) -
                 format!("the reason: {}", verbatim(&text::brief(&why, 300)))
             };
             // A sweep's mail repeats the message, so it has no way around the keep. But `ebb release` finds only the usual object.
-            let source = if is_usual { String::new() } else { format!(". The keep is the object {object} in the state bucket") };
+            let source = if is_usual { String::new() } else { format!(". {}", where_keep_is(&object)) };
             format!(" until {}. {who} gave {reason}{source}", words::in_utc(last_minute(until)))
         }
         Err(why) => {
             format!(", but {object} in the state bucket cannot be read: {why}. To release the stack, delete that object")
         }
     };
-    let cause = format!("{stack} is kept{how}");
-    let mut refusal = Refusal::Kept.because(format!("Kept: {cause}")).with_gist(&cause);
-    refusal.is_keep_misnamed = !is_usual;
+    let mut refusal = Refusal::Kept.because(format!("{stack} is kept{how}")).led_by("Kept");
+    if !is_usual {
+        refusal.detail = Detail::MisnamedKeep;
+    }
     Err(refusal)
+}
+
+/// Says where a keep is that `ebb release` does not find.
+pub fn where_keep_is(object: &str) -> String {
+    format!("The keep is the object {object} in the state bucket")
 }
 
 #[cfg(test)]

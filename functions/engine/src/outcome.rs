@@ -1,6 +1,7 @@
 //! The output of a teardown, which is also the Cause of a failed one. The finalizer writes it, and the notification reads it.
 
 use ebb_model::cause::crash::Crash;
+use ebb_model::cause::detail::DetailFields;
 use ebb_model::cause::refusal::{Choice, Locked, UsedBy};
 use ebb_model::cause::remedy::Policy;
 use ebb_model::cause::warning::{WarningKinds, Warnings};
@@ -152,18 +153,8 @@ impl RunOutput {
     pub fn with_error(self, error: RunError) -> Self {
         let next_step = Some(error.advice());
         let rest_of_step = error.rest_of_step().map(str::to_owned);
-        let RunError {
-            was_deleted: _,
-            run_result: result,
-            message,
-            gist,
-            refusal,
-            used_by,
-            locked,
-            is_keep_misnamed,
-            allow_stacks,
-            choices,
-        } = error;
+        let RunError { run_result: result, message, gist, refusal, detail, choices } = error;
+        let DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, was_deleted: _ } = detail.into();
         let exit_code = result.exit_code();
         RunOutput {
             result,
@@ -182,7 +173,7 @@ impl RunOutput {
         }
     }
 
-    /// Returns the error that this output reports. Its `was_deleted` is always `false`.
+    /// Returns the error that this output reports. An output has no field for `Detail::WasDeleted`.
     pub fn into_error(self) -> RunError {
         let RunOutput {
             result: run_result,
@@ -196,18 +187,8 @@ impl RunOutput {
             choices,
             ..
         } = self;
-        RunError {
-            was_deleted: false,
-            run_result,
-            message,
-            gist,
-            refusal,
-            used_by,
-            locked,
-            is_keep_misnamed,
-            allow_stacks,
-            choices,
-        }
+        let detail = DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, was_deleted: false }.into();
+        RunError { run_result, message, gist, refusal, detail, choices }
     }
 }
 
@@ -343,26 +324,25 @@ pub struct Plan {
 
 #[cfg(test)]
 mod tests {
+    use ebb_model::Detail;
     use serde_json::json;
 
     use super::*;
 
     #[test]
     fn every_detail_of_a_refusal_survives_an_output_and_a_cause() {
-        let error = RunError {
-            was_deleted: false,
-            run_result: RunResult::LockHeld,
-            message: "it is locked".into(),
-            gist: Some("locked".into()),
-            refusal: Some(Refusal::LockedByOther),
-            used_by: Some(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
-            locked: Some(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
-            is_keep_misnamed: true,
-            allow_stacks: Some("Dev*,Shop".into()),
-            choices: vec![Choice::new("To wait", "lockWait", 60)],
-        };
-        let output = RunOutput::default().with_error(error.clone());
-        assert_eq!(serde_json::from_str::<RunOutput>(&error.cause(json!({}))).unwrap(), output);
-        assert_eq!(output.into_error(), error);
+        for detail in [
+            Detail::None,
+            Detail::UsedBy(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
+            Detail::Locked(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
+            Detail::MisnamedKeep,
+            Detail::AllowStacks("Dev*,Shop".into()),
+        ] {
+            let refusal = Refusal::LockedByOther.because("it is locked").led_by("Locked");
+            let error = RunError { detail, ..refusal }.or_choose(Choice::new("To wait", "lockWait", 60));
+            let output = RunOutput::default().with_error(error.clone());
+            assert_eq!(serde_json::from_str::<RunOutput>(&error.cause(json!({}))).unwrap(), output);
+            assert_eq!(output.into_error(), error);
+        }
     }
 }

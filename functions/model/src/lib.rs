@@ -31,10 +31,12 @@ pub use aws::{
     Accounts, Bucket, BucketError, BucketErrorKind, Caller, End, Execution, Executions, ListedObject, Listing, Object, Put,
     Services, Span, StateBucket, Version, When,
 };
+pub use cause::detail::Detail;
 pub use cause::reason::{Code, Reason};
 pub use cause::refusal::Refusal;
 pub use cause::remedy::Remedy;
-pub use cause::run_result::{FailState, Result, RunError, RunResult};
+pub use cause::run_error::{FailState, Result, RunError};
+pub use cause::run_result::RunResult;
 pub use cause::warning::{Caution, WarningKind};
 pub use cdkd::keys::{StackKey, StackRef};
 pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};

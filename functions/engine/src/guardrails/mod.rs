@@ -22,7 +22,7 @@ use ebb_model::pull_request::Patterns;
 use ebb_model::request::MAX_STACKS;
 use ebb_model::text::glob;
 use ebb_model::{
-    Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region,
+    Detail, Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region,
     is_stack_name, root_of, text,
 };
 use globset::GlobSet;
@@ -254,8 +254,10 @@ impl Guardrails {
     /// Returns the refusal by `AllowStacks`, with a value of that parameter that would allow the stack.
     fn not_allowed(&self, stack: &str) -> RunError {
         let refusal = refused(Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)));
-        let allow_stacks = is_stack_name(stack).then(|| with_allowed(&self.allowed_stacks, root_of(stack)).into());
-        RunError { allow_stacks, ..refusal }
+        if !is_stack_name(stack) {
+            return refusal;
+        }
+        RunError { detail: Detail::AllowStacks(with_allowed(&self.allowed_stacks, root_of(stack)).into()), ..refusal }
     }
 
     /// Checks the options that Ebb's administrator denies, or allows only for some stacks with their nested stacks.

@@ -1,7 +1,7 @@
 //! Corrects the advice to tear other stacks down first, after the planner has asked what would refuse each of these teardowns.
 
 use ebb_model::cause::refusal::{UsedBy, User};
-use ebb_model::{Run, RunError, root_of, text};
+use ebb_model::{Detail, Run, RunError, root_of, text};
 
 /// How many uses or stacks a message names.
 const NAMED: usize = 3;
@@ -15,12 +15,12 @@ pub struct Asked {
 
 impl Asked {
     fn used_by(&self) -> Option<&UsedBy> {
-        self.refusal.as_ref()?.used_by.as_deref()
+        self.refusal.as_ref()?.used_by()
     }
 
     /// The refusal that no teardown of another stack ends.
     fn hold(&self) -> Option<&RunError> {
-        self.refusal.as_ref().filter(|refusal| refusal.used_by.is_none())
+        self.refusal.as_ref().filter(|refusal| refusal.used_by().is_none())
     }
 
     /// Returns the stacks that use it in turn, as a refusal of `run` names them. The run's own stack is not among them.
@@ -70,14 +70,15 @@ pub struct Doubt<'a> {
 
 /// Returns the `refusal` with the uses that a person has to check before following its advice.
 pub fn with_doubts(mut refusal: RunError, doubts: &[Doubt<'_>]) -> RunError {
-    let Some(used_by) = refusal.used_by.as_mut().filter(|_| !doubts.is_empty()) else { return refusal };
+    if refusal.used_by().is_none() || doubts.is_empty() {
+        return refusal;
+    }
     let uses = Vec::from_iter(doubts.iter().map(|Doubt { user, used }| format!("{user} uses {used}")));
     let note = format!(
         "Only an equal name shows that {}. Check first what that name means: the plan of the used stack has it",
         text::first(&uses, NAMED, ", ")
     );
-    refusal.message = text::display(&format!("{}. {note}", refusal.message));
-    used_by.note(&note);
+    refusal.add_note(&note);
     refusal
 }
 
@@ -95,7 +96,7 @@ pub fn doubts_among<'a>(run: &Run, asked: &'a [Asked]) -> Vec<Doubt<'a>> {
 
 /// The `refusal` of `run` with all stacks that have to be torn down first, or with the reason why one of them cannot be.
 pub fn with_answers(mut refusal: RunError, run: &Run, asked: &[Asked]) -> RunError {
-    let Some(used_by) = &mut refusal.used_by else { return refusal };
+    let Detail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
     let is_indirect = |one: &&Asked| !used_by.stacks.iter().chain(&used_by.together).any(|user| user.is_same(&one.user));
     let indirect: Vec<String> = asked.iter().filter(is_indirect).map(|one| one.user.stack.clone()).collect();
     if let Some((held, why)) = asked.iter().find_map(|one| Some((&one.user.stack, one.hold()?))) {

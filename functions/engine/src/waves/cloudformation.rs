@@ -244,7 +244,7 @@ pub(super) fn note_doubt(state: &mut PlanState<'_>, node: usize, result: &TaskRe
 pub(super) fn refusal(state: &PlanState<'_>) -> Option<RunError> {
     let owned = guarded::causes(state, |code| code == Code::InCloudFormation);
     if !owned.reasons.is_empty() {
-        return Some(Refusal::InCloudFormation.because(owned.message).with_gist(&owned.gist));
+        return Some(owned.refusal(Refusal::InCloudFormation));
     }
     // This question stands for all resources, so it would not help to skip the one that has asked.
     let (asker, _) = about_stack(state.record, state.graph, &state.links, |n| state.row(n))?;

@@ -14,15 +14,23 @@ const MOST_BYTES: usize = 800;
 
 /// Returns the refusal `Guarded`, which names the guarded resources and the options that would help.
 pub(super) fn refusal(state: &PlanState<'_>) -> RunError {
-    let Causes { reasons, message, gist } = causes(state, |_| true);
-    Refusal::Guarded.because(format!("{message}. {}", what_helps(&reasons, &state.record.run))).with_gist(&gist)
+    let causes = causes(state, |_| true);
+    causes.refusal(Refusal::Guarded).followed_by(&what_helps(&causes.reasons, &state.record.run))
 }
 
 /// The guards that refuse a run, in words.
 pub(super) struct Causes {
     pub(super) reasons: Vec<Code>,
-    pub(super) message: String,
-    pub(super) gist: String,
+    /// Has each resource with its cause.
+    message: String,
+    /// Has each cause with its resources.
+    gist: String,
+}
+
+impl Causes {
+    pub(super) fn refusal(&self, refusal: Refusal) -> RunError {
+        RunError { gist: Some(text::display(&self.gist)), ..refusal.because(&self.message) }
+    }
 }
 
 /// Collects the guards whose codes `is_meant` takes: all codes, and a message and a gist that name the first `MOST_NAMED`

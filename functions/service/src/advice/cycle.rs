@@ -39,7 +39,7 @@ struct Needed {
 pub(super) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> Advised {
     let plain = |refusal| Advised { refusal, is_used_from_outside: false };
     let is_here = |used_by: &ebb_model::cause::refusal::UsedBy| used_by.stacks.iter().all(|user| user.prefix.is_none());
-    if !refusal.used_by.as_deref().is_some_and(is_here) {
+    if !refusal.used_by().is_some_and(is_here) {
         return plain(refusal);
     }
     let found = users_of_users(at).await.unwrap_or_default();

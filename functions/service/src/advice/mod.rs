@@ -16,7 +16,7 @@ use ebb_engine::marks::holder::Gone;
 use ebb_engine::stack_order::advice::{Asked, doubts_among, in_order, with_answers, with_doubts};
 use ebb_engine::stored::record::Remains;
 use ebb_model::cause::refusal::{Choice, UsedBy, User};
-use ebb_model::{Result, Run, RunError, RunResult, text};
+use ebb_model::{Detail, Result, Run, RunError, RunResult, text};
 use ebb_store::{at_once, regions_of};
 
 use crate::neighbours::Neighbourhood;
@@ -46,16 +46,16 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 /// Tries the advice of the `refusal`, and returns it without the advice that would be refused in its turn.
 pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let cycle::Advised { mut refusal, is_used_from_outside } = cycle::advise(at, refusal).await;
-    if let Some(used_by) = &mut refusal.used_by {
+    if let Detail::UsedBy(used_by) = &mut refusal.detail {
         for member in &mut used_by.together {
             member.is_in_one_region = is_in_one_region(at, &at.run.prefix, &member.stack).await;
         }
     }
     let is_cycle = |used_by: &UsedBy| used_by.is_stuck || !used_by.together.is_empty();
-    if let Some(used_by) = refusal.used_by.as_deref().filter(|used_by| !is_cycle(used_by)) {
+    if let Some(used_by) = refusal.used_by().filter(|used_by| !is_cycle(used_by)) {
         let asked = ask_users(at, used_by.stacks.clone()).await;
         refusal = with_answers(with_doubts(refusal, &doubts_among(at.run, &asked)), at.run, &asked);
-    } else if let Some(used_by) = refusal.used_by.as_deref().filter(|_| is_used_from_outside) {
+    } else if let Some(used_by) = refusal.used_by().filter(|_| is_used_from_outside) {
         // The users of every member have to go first, also if `goesWith` has spared this run the member's refusal.
         let alone = Run { goes_with: Vec::new(), ..at.run.clone() };
         let asked = ask_users(Neighbourhood { run: &alone, ..at }, [used_by.first(), used_by.together.clone()].concat()).await;
@@ -95,12 +95,8 @@ async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunErro
     if (second.run_result, second.refusal) == (refusal.run_result, refusal.refusal) {
         return;
     }
-    let note = format!("There is a second cause: {}", second.message);
-    refusal.message = text::display(&format!("{}. {note}", refusal.message));
-    if let Some(used_by) = &mut refusal.used_by {
-        used_by.note(&note);
-    }
-    if second.used_by.is_some() {
+    refusal.add_note(&format!("There is a second cause: {}", second.message));
+    if second.used_by().is_some() {
         // The stacks that use it may be in a cycle with it. Only a request with this choice finds that out.
         refusal.choices.push(Choice { effect: format!("{}, once no other stack uses it", choice.effect), ..choice });
     } else if let Some(also) = second.choices.into_iter().next() {

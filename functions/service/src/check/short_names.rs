@@ -11,7 +11,7 @@ use crate::deps::PlannerDeps;
 /// states cannot be read, people get the IDs.
 pub(super) async fn for_refusal(run_error: &RunError, run: &Run, deps: &PlannerDeps) -> Option<ShortNames> {
     let offers_to_retain = run_error.choices.iter().any(|choice| choice.set.contains_key(RequestOption::RetainResources.field()));
-    let names_resources = offers_to_retain || run_error.used_by.is_some();
+    let names_resources = offers_to_retain || run_error.used_by().is_some();
     if !names_resources || run.scope() == Scope::Leftovers {
         return None;
     }

@@ -321,7 +321,7 @@ impl<'a> Finisher<'a> {
         // The output and the report take the cause of a refusal from the record.
         let refused = reported
             .map(ReportedError::run_error)
-            .filter(|error| error.refusal.is_some() || error.used_by.is_some() || !error.choices.is_empty());
+            .filter(|error| error.refusal.is_some() || error.used_by().is_some() || !error.choices.is_empty());
         record.run_error = refused.or(record.run_error.take());
         record.ended = Some(Ended { result, at: self.clock.now().max(record.at), message });
     }

@@ -29,8 +29,8 @@ pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &PlannerDeps) -> Resu
     };
     let (id, resource_type) = (text::brief(&node.id, 255), &node.row.resource_type);
     let cause = format!("ExtendedRights: {id} is of the type {resource_type}, whose delete needs {action}. {owner}");
-    let message = format!("{cause}. To leave the resource in AWS and delete the rest, name it in retainResources");
-    let mut refusal = Refusal::ExtendedRights.because(message).with_gist(&cause);
+    let way_out = "To leave the resource in AWS and delete the rest, name it in retainResources";
+    let mut refusal = Refusal::ExtendedRights.because(cause).followed_by(way_out);
     let ids = needing.iter().map(|(node, _)| node.id.as_str());
     refusal.choices.extend(run.choice_to_retain("To leave such resources in AWS and delete the rest", ids));
     Err(refusal)

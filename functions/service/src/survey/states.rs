@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_engine::graph::Reasons;
 use ebb_engine::{Fate, Guardrails, Node, migrate};
-use ebb_model::cdkd::state::{RegionNote, is_read_only, size};
+use ebb_model::cdkd::state::{NESTED_CHILD_CODE, RegionNote, is_read_only, size};
 use ebb_model::id::nesting;
 use ebb_model::{Refusal, RequestOption, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of, text};
 use ebb_store::cdkd::state_file;
@@ -158,8 +158,7 @@ async fn refusal_for_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> R
         Ok(Some(_)) | Err(_) => return refusal,
     };
     let cause = format!("this is a nested stack of {parent}, {why}; it needs a teardown of its own");
-    let message = format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {cause}");
-    RunError { message, refusal: Some(Refusal::NoParent), ..refusal }.with_gist(&cause)
+    RunError { choices: refusal.choices, ..Refusal::NoParent.because(cause).led_by(NESTED_CHILD_CODE) }
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,

@@ -11,8 +11,8 @@ use ebb_model::id::nesting;
 use ebb_model::message::Part;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{
-    Bucket, BucketError, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name,
-    text,
+    Bucket, BucketError, Detail, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region,
+    is_stack_name, text,
 };
 
 use crate::cdkd::last_deletion::last_deletion;
@@ -60,7 +60,7 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
 pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     let folder = format!("{}/", run.prefix);
     let (keys, deletion) = tokio::join!(keys_under(bucket, &folder), last_deletion(bucket, run));
-    let was_deleted = deletion.is_some();
+    let detail = if deletion.is_some() { Detail::WasDeleted } else { Detail::None };
     let hint = match deletion {
         // The name was right, so every other stack is somebody else's.
         Some(deletion) => format!(". {deletion}. With ifExists, it is no error if no region has the stack"),
@@ -76,7 +76,7 @@ pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
         )),
         false => RunResult::StackNotFound.because(no_state(run) + &hint),
     };
-    RunError { was_deleted, ..error }
+    RunError { detail, ..error }
 }
 
 /// Says whether the run's stack has leftovers in its region, or in any if it names none. `false` also if their list cannot be

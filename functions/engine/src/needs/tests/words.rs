@@ -135,14 +135,14 @@ fn refusal_of_people(variables: Value) -> RunError {
 #[test]
 fn a_refusal_says_which_word_it_took_and_offers_the_other_teardown_last() {
     let refusal = refusal_of_people(json!({"USER_NAME": "admin"}));
-    let used_by = refusal.used_by.unwrap();
+    let used_by = refusal.used_by().unwrap();
     assert_eq!(used_by.uses, ["Stranger in us-east-1 uses AdminC75D2A91 in Fn9270CBC0 (by the name admin in USER_NAME)"]);
     assert!(used_by.stacks[0].by_name);
     assert!(refusal.message.ends_with("check that before you tear down Stranger") && !refusal.message.contains("Tear down"));
 
     let refusal = refusal_of_people(json!({"USER_NAME": "admin", "WHO": "arn:aws:iam::000000000000:user/admin"}));
     assert!(refusal.message.contains("AdminC75D2A91 in Fn9270CBC0. Tear down Stranger first"), "{}", refusal.message);
-    assert!(!refusal.used_by.unwrap().stacks[0].by_name);
+    assert!(!refusal.used_by().unwrap().stacks[0].by_name);
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn no_preview_of_a_team_names_another() {
 #[test]
 fn every_line_of_the_refusal_of_a_platform_is_true() {
     let team = Bucket::from_folder("team");
-    let uses = team.judge("Platform").unwrap_err().used_by.unwrap().uses;
+    let uses = team.judge("Platform").unwrap_err().used_by().unwrap().uses.clone();
     let preview_uses = |n: u32| {
         [
             format!("Preview-{n}-Api in us-east-1 imports platform-alerts"),

@@ -64,6 +64,8 @@ use crate::id::nesting;
 use crate::json::members::Members;
 use crate::{Instant, Refusal, RequestOption, Result, RunResult, text};
 
+/// cdkd has this code for its own refusal to destroy a nested stack alone.
+pub const NESTED_CHILD_CODE: &str = "NESTED_STACK_CHILD_DIRECT_DESTROY";
 const GIVEN_UP: &str = "ebbGivenUp";
 /// A member of a resource; see [`Row::retained_by_request`].
 const RETAINED_BY_REQUEST: &str = "ebbRetainedByRequest";
@@ -255,7 +257,7 @@ impl StateDoc {
         let (id, parent) = (text::cut(&parent.logical_id, 255), text::cut(&parent.stack, 255));
         let why = format!("this is the nested stack {id} of {parent}; tear {parent} down");
         let alone = Choice::new("To tear it down alone", RequestOption::AllowNestedChild.field(), true);
-        Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")).with_gist(&why).or_choose(alone))
+        Err(RunResult::NestedChild.because(why).led_by(NESTED_CHILD_CODE).or_choose(alone))
     }
 }
 

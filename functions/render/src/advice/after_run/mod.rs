@@ -73,7 +73,7 @@ impl RunAdvice {
                 let together = if record.remains.needs_occupant { stacks.clone() } else { Vec::new() };
                 Some(Box::new(UsedBy { stacks, together, ..UsedBy::default() }))
             }
-            _ => run_error.and_then(|run_error| run_error.used_by.clone()),
+            _ => run_error.and_then(RunError::used_by).cloned().map(Box::new),
         };
         if !advice.inputs.is_empty() {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
