@@ -388,6 +388,26 @@ def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb
         assert shell(delete).code == 1 and "ApiLogs" in stack.survivors()
 
 
+def test_what_a_failed_deployment_has_created_does_not_hold_the_old_log_group(app, ebb):
+    stack = seed.StackBuilder(app.emulator, "Halfway")
+    seed.table(stack, "Orders", deletionPolicy="Retain")
+    seed.log_group(stack, "ApiLogs", GROUP + stack.named("Api"))
+    stack.rows["ApiLogs"]["deletionPolicy"] = "Retain"
+    stack.write(version=14)
+    assert ebb("destroy", stack.name, "--yes").code == 0
+    app.wait_for_keepers()
+    stack.rows = {}
+    seed.role(stack, "Role")
+    seed.function(stack, "Api", "Role")
+    seed.parameter(stack, "Link")
+    stack.rows["Link"]["properties"]["Value"] = f"arn:aws:logs:{REGION}:000000000000:log-group:{GROUP}{stack.named('Api')}:*"
+    stack.write(version=14)
+    run = write_script(ebb, stack.name)
+    with aws_cli() as folder:
+        stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
+    assert stopped.code == 1 and "delete-log-group" in stopped.out
+
+
 @pytest.mark.parametrize(("name", "cause"), [("Saved", "someone has saved it"), ("Needed", "Monitoring")])
 def test_a_saved_or_needed_log_group_has_its_cause_and_no_delete(app, ebb, name, cause):
     stack = torn_down(app, ebb, name, has_logs=True)

@@ -6,7 +6,8 @@ use ebb_engine::marks::holder::Gone;
 use ebb_engine::neighbours::Need;
 use ebb_engine::restore::ways_back::OldLogs;
 use ebb_engine::stored::list::List;
-use ebb_model::{Result, root_of};
+use ebb_model::{Result, Run, root_of};
+use ebb_store::IndexedState;
 use ebb_store::marks::retained::ListedMarks;
 
 use crate::neighbours::Neighbourhood;
@@ -32,26 +33,21 @@ pub(super) async fn add_causes(groups: &mut [OldLogs], list: &List, at: Neighbou
 
 /// Why other stacks need the entries, by physical ID.
 async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap<String, String>> {
-    let around = Around::without_lists(at).await?;
+    let mut around = Around::without_lists(at).await?;
+    // A deployment that has failed at the group has already created resources that name it.
+    around.states.states.retain(|(prefix, state)| !is_own_state(prefix, state, at.run));
     let survey = Box::pin(survey_of(at, list, &around, None, &Gone::default())).await?;
     let mut needed = BTreeMap::new();
     let Some(choice) = &survey.choice else { return Ok(needed) };
     for (id, entry) in &choice.listed.entries {
-        let users = Vec::from_iter(choice.listed.users.get(id).into_iter().flatten());
-        // A deployment that has failed at the group has created the function that writes to it.
-        let is_only_own = !users.is_empty() && users.iter().all(|user| is_own_state(user, at));
-        if let Some(Need::Retain(why) | Need::Hold(why)) = survey.found.verdict.needed.get(id)
-            && !is_only_own
-        {
+        if let Some(Need::Retain(why) | Need::Hold(why)) = survey.found.verdict.needed.get(id) {
             needed.insert(entry.physical_id.clone(), why.clone());
         }
     }
     Ok(needed)
 }
 
-/// Says whether `user` is the run's stack or nested in it. `user` is `prefix/stack/region`.
-fn is_own_state(user: &str, at: Neighbourhood<'_>) -> bool {
-    let stack =
-        user.strip_prefix(&format!("{}/", at.run.prefix)).and_then(|rest| rest.strip_suffix(&format!("/{}", at.run.region)));
-    stack.is_some_and(|stack| root_of(stack) == at.run.stack)
+/// Says whether it is the state of the run's stack, or of one that is nested in it.
+fn is_own_state(prefix: &str, state: &IndexedState, run: &Run) -> bool {
+    prefix == run.prefix && state.listed.region.as_ref() == Some(&run.region) && root_of(&state.listed.stack) == run.stack
 }
