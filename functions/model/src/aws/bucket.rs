@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Instant, RunError, RunResult};
 
+/// S3 dates an object in whole seconds, so its time can be this much too early.
+pub const S3_ROUNDING: Duration = Duration::from_secs(1);
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum When {
     /// The key must not exist (`If-None-Match: *`).

@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 pub use accounts::{Accounts, Caller, StateBucket};
 pub use bucket::{
-    Bucket, BucketError, BucketErrorKind, Expiry, ExpiryRule, ListedObject, Listing, Object, Put, Span, Version, When,
+    Bucket, BucketError, BucketErrorKind, Expiry, ExpiryRule, ListedObject, Listing, Object, Put, S3_ROUNDING, Span, Version,
+    When,
 };
 pub use executions::{End, Execution, Executions};
 

@@ -5,15 +5,13 @@
 
 use std::time::Duration;
 
+use ebb_model::aws::S3_ROUNDING;
 use ebb_model::cdkd::unique_id::agree;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Current, Instant, Row};
 
 use crate::Node;
 use crate::stored::mark::{Holder, HolderKind};
-
-/// S3 dates an object in whole seconds.
-const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 impl Node {
     /// Says whether an earlier choice retains this resource, and AWS can date the resource. If it turns out to be newer than the

@@ -1,17 +1,13 @@
 //! Finds the leftovers that a stack uses, or has adopted. One that is adopted stays in AWS, and leaves the list with its parts.
 
-use std::time::Duration;
-
 use ebb_model::Code;
+use ebb_model::aws::S3_ROUNDING;
 
 use super::Answers;
 use crate::RunRecord;
 use crate::neighbours::{Need, NeighbourVerdict};
 use crate::retention::finding::{Finding, Note, Rank};
 use crate::retention::indexed_run::IndexedRun;
-
-/// The time of a state can be this much too early, because S3 dates an object in whole seconds.
-const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 /// Returns the leftovers that the states of the bucket record or need.
 pub(super) fn by_states(state: &IndexedRun<'_>, verdict: &NeighbourVerdict) -> Vec<Finding> {

@@ -7,12 +7,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::CLOCKS_DIFFER;
+use crate::aws::S3_ROUNDING;
 use crate::{Instant, StackKey, json};
 
 /// `cdkd rollback` deletes an empty state just after it has written its last event.
 const AFTER_LAST_EVENT: Duration = Duration::from_mins(1);
-/// S3 dates an object in whole seconds.
-const S3_ROUNDING: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
