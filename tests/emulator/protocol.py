@@ -11,7 +11,7 @@ import re
 import threading
 import uuid
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any
 from collections.abc import Mapping
 from urllib.parse import parse_qs, parse_qsl, unquote, urlsplit
@@ -158,12 +158,12 @@ class _Routes:
             self.entries.append((weight, http["method"], re.compile(pattern.rstrip("/") + "/?$"), query, needed, name))
         # CopyObject and PutObject have the same path. PutObject comes first.
         self.entries.sort(key=lambda e: (-e[0][0], -e[0][1], "Copy" in e[5], e[5]))
+        # S3 has a hundred actions, and few of them fit the method and the names in the query of a call.
+        self.fitting = cache(lambda method, names: [e for e in self.entries if e[1] == method and e[4] <= names])
 
     def match(self, call: Call) -> tuple[str, dict[str, str]]:
-        for _, method, pattern, query, needed, name in self.entries:
-            if method != call.method or any(call.query.get(k, None if v else "") != v for k, v in query.items() if v):
-                continue
-            if any(k not in call.query for k in needed):
+        for _, _, pattern, query, _, name in self.fitting(call.method, frozenset(call.query)):
+            if any(call.query[k] != v for k, v in query.items() if v):
                 continue
             found = pattern.match(call.path)
             if found:
