@@ -220,7 +220,7 @@ pub(super) fn has_settled(sim: &Sim) -> bool {
         let has_warned = record
             .warnings
             .iter()
-            .any(|warning| ["was not written", "may lack", "may still protect"].iter().any(|text| warning.contains(text)));
+            .any(|warning| ["was not written", "may lack", "may still protect"].iter().any(|text| warning.text.contains(text)));
         record.ended.is_some_and(|ended| ended.result != RunResult::LockLost) && !has_warned
     })
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use ebb_api::payload::PlanNext;
 use ebb_engine::stored::record::{Answer, CheckRecord, DeleteRecord, Ended, RECORD_VERSION, StateDigests};
 use ebb_engine::{ResourceRecord, RunRecord, Status};
-use ebb_model::{Code, Instant, Preflight, Reason, RunResult};
+use ebb_model::{Caution, Code, Instant, Preflight, Reason, RunResult};
 use serde_json::json;
 
 use crate::run;
@@ -42,9 +42,7 @@ pub fn record() -> RunRecord {
         traces: Default::default(),
         exports: Default::default(),
         neighbours_at: Instant::EPOCH,
-        warnings: Vec::new(),
-        kinds_of_warnings: Default::default(),
-        warning_kinds: Default::default(),
+        warnings: Default::default(),
         unknown_fields: Vec::new(),
         run_error: None,
         ended: None,
@@ -141,7 +139,7 @@ pub fn partial() -> RunRecord {
     }
     record.stacks.insert("S~Child".into(), StateDigests { before: "c".into(), after: "c".into(), removed: false });
     record.orphans = vec!["S/OldBucket".into()];
-    record.warnings = vec!["S/Queue depends on Gone, which is not in the stack any more; ignored".into()];
+    record.warn(Caution::General, "S/Queue depends on Gone, which is not in the stack any more; ignored");
     record.ended = Some(Ended {
         result: RunResult::Partial,
         at: T + Duration::from_secs(140),

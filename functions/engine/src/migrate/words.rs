@@ -1,7 +1,7 @@
 //! A run record up to version 2 tells a cause only in a sentence. This module reads those sentences, and no other code reads any.
 //! The texts here are the stored ones: they stay as they are when today's messages change.
 
-use ebb_model::cause::warning::{WarningKind, WarningKinds};
+use ebb_model::cause::warning::{WarningKind, Warnings};
 use ebb_model::provider::progress::FinalSnapshot;
 use ebb_model::{Refusal, RunResult};
 
@@ -46,17 +46,17 @@ pub(super) fn complete_record(record: &mut RunRecord) {
     if let Some(run_error) = &mut record.run_error {
         run_error.refusal = run_error.refusal.or_else(|| refusal(run_error.run_result, &run_error.message));
     }
-    add_kinds(&record.warnings, &mut record.warning_kinds);
+    add_kinds(&mut record.warnings);
     for row in record.resources.values_mut().filter(|row| row.status == Status::Deleted && row.delete.final_snapshot.is_none()) {
         row.delete.final_snapshot = final_snapshot(row.message.as_deref());
     }
 }
 
-/// Adds to `kinds` the first warning of each kind that it lacks, recognised by how the text begins.
-fn add_kinds(warnings: &[String], kinds: &mut WarningKinds) {
-    for (start, kind) in WARNINGS {
-        if let Some(warning) = warnings.iter().find(|warning| warning.starts_with(start)) {
-            kinds.entry(*kind).or_insert_with(|| warning.clone());
+/// Gives a warning without a kind the one that the beginning of its text shows.
+fn add_kinds(warnings: &mut Warnings) {
+    for warning in warnings.iter_mut().filter(|warning| warning.kind == WarningKind::General) {
+        if let Some((_, kind)) = WARNINGS.iter().find(|(start, _)| warning.text.starts_with(start)) {
+            warning.kind = *kind;
         }
     }
 }
@@ -84,7 +84,10 @@ mod tests {
         record["warnings"] = json!(["other", "the stack is locked by jo"]);
         let record = migrate::run_record(record.to_string().as_bytes()).unwrap();
         assert_eq!(record.run_error.unwrap().refusal, Some(Refusal::Kept));
-        assert_eq!(Vec::from_iter(record.warning_kinds.into_keys()), [WarningKind::Locked]);
+        assert_eq!(
+            Vec::from_iter(record.warnings.iter().map(|warning| warning.kind)),
+            [WarningKind::General, WarningKind::Locked]
+        );
     }
 
     #[test]

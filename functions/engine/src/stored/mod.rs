@@ -6,3 +6,4 @@ pub mod mark;
 pub mod record;
 pub mod saved_rows;
 pub mod summary;
+pub(crate) mod warnings;

@@ -105,7 +105,7 @@ pub struct Warning {
     pub text: String,
 }
 
-/// The warnings of an output. In JSON, they are two lists of the object that flattens them.
+/// A list of warnings. In the JSON of an output, they are two lists of the object that flattens them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Deref, derive_more::DerefMut)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema), schemars(with = "WarningLists"))]
 #[serde(from = "WarningLists", into = "WarningLists")]
@@ -132,6 +132,28 @@ impl Warning {
 impl Warnings {
     pub fn texts(&self) -> Vec<String> {
         self.iter().map(|warning| warning.text.clone()).collect()
+    }
+
+    /// Returns the text of the first warning of this kind.
+    pub fn first_of(&self, kind: WarningKind) -> Option<&str> {
+        self.iter().find(|warning| warning.kind == kind).map(|warning| warning.text.as_str())
+    }
+
+    pub fn first_of_each_kind(&self) -> WarningKinds {
+        let mut first = WarningKinds::new();
+        for Warning { kind, text } in self.iter() {
+            first.entry(*kind).or_insert_with(|| text.clone());
+        }
+        first
+    }
+
+    /// Adds a warning at the end. If its text is there already, that one only takes its kind, unless this is general.
+    pub fn add(&mut self, new: Warning) {
+        match self.iter_mut().find(|known| known.text == new.text) {
+            Some(known) if new.kind != WarningKind::General => known.kind = new.kind,
+            Some(_) => {}
+            None => self.push(new),
+        }
     }
 }
 

@@ -78,7 +78,7 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         next_inputs: advice.inputs,
         choices: advice.choices,
         used_by: advice.used_by,
-        warning_kinds: record.warning_kinds.iter().map(|(kind, warning)| (*kind, text::brief(warning, MAX_REASON))).collect(),
+        warning_kinds: record.sorted_warnings(MAX_REASON).first_of_each_kind(),
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] })
             .into_iter()
             .map(|row| left(row, &record.run))
@@ -272,7 +272,7 @@ mod tests {
         let warned = |warnings: usize, result: RunResult| {
             let mut record = record();
             record.run.dry_run = result == RunResult::DryRun;
-            record.warnings = (0..warnings).map(|n| format!("{n} {}", "x".repeat(900))).collect();
+            record.warn_all(ebb_model::Caution::General, (0..warnings).map(|n| format!("{n} {}", "x".repeat(900))));
             finish_answer(&ended(record, result, None), written(), None)
         };
         for result in [RunResult::Deleted, RunResult::Partial, RunResult::DryRun] {
@@ -290,7 +290,7 @@ mod tests {
     #[test]
     fn routine_warnings_do_not_displace_one_about_data() {
         let mut record = record();
-        record.warnings = (0..12).map(|n| format!("routine {n}")).collect();
+        record.warn_all(ebb_model::Caution::General, (0..12).map(|n| format!("routine {n}")));
         record.warn(ebb_model::Caution::LeftExposed, "its protection stays off");
         let output = finish_answer(&ended(record, RunResult::Partial, None), written(), None).output;
         assert_eq!([&output["warnings"][0], &output["kindsOfWarnings"][0]], ["its protection stays off", "LostData"]);

@@ -1,5 +1,6 @@
 use ebb_engine::stored::record::DeleteRecord;
 use ebb_engine::{ResourceRecord, Status};
+use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_testing::records::{SECRET, dry, partial, record, resource};
 use serde_json::{Value, json};
 
@@ -66,7 +67,7 @@ fn hostile_text_stays_text() {
     record.resources.insert(format!("S/{hostile}"), evil);
     record.resources.get_mut("S/Key").unwrap().physical_id = "k; rm -rf /".into();
     record.orphans.push(hostile.into());
-    record.warnings.push(hostile.into());
+    record.warnings.push(Warning { kind: WarningKind::General, text: hostile.into() });
     record.run.stack = hostile.into();
     record.run.owner = hostile.into();
     record.run.execution = format!("arn:aws:states:us-east-1:123456789012:execution:m:{hostile}");

@@ -363,7 +363,7 @@ fn report(dry_run: bool) -> SweepReport {
     };
     let stacks = [pair().as_slice(), &[stack("Keep-this")]].concat();
     let mut location = swept_by(&stacks, &select, ends, dry_run);
-    location.read.as_mut().unwrap().0.warnings.push("Alone imports from a stack that is not there".into());
+    location.read.as_mut().unwrap().0.warn(WarningKind::General, "Alone imports from a stack that is not there".into());
     SweepReport::from_outcome(&sweep(select, dry_run), &location).unwrap()
 }
 

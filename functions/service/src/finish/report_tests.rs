@@ -7,6 +7,7 @@ use ebb_engine::stored::record::{DeleteRecord, Ended};
 use ebb_engine::{
     CriticalPath, Graph, Node, ReportFiles, ResourceRecord, RunRecord, Status, Task, TaskOutcome, TaskResult, waves,
 };
+use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::{Code, Layout, Preflight, Reason, Run, StateDoc};
 use ebb_render::report::Report;
 use ebb_render::report::output::finish_answer;
@@ -41,7 +42,7 @@ async fn an_error_of_a_hundred_kilobytes_is_cut() {
             row.message = Some(long.clone());
             row.reason = Some(Reason::Aws(long.clone()));
         }
-        record.warnings = vec![long.clone()];
+        record.warnings.push(Warning { kind: WarningKind::General, text: long.clone() });
         if let Some(ended) = &mut record.ended {
             ended.message = Some(long.clone());
         }

@@ -141,7 +141,7 @@ async fn a_timeout_for_a_type_that_the_stack_lacks_is_a_warning() {
     let values = ["45m", "AWS::RDS::DBInstance=2h", "AWS::CloudFormation::CustomResource=2h", "AWS::RDS::DBInstnace=3h"];
     let record = planned(&fixture, json!({"resourceTimeout": values})).await;
     let warning = "resourceTimeout names AWS::RDS::DBInstnace, but the stack has no resource of that type; did you mean AWS::RDS::DBInstance?";
-    assert_eq!(record.warnings, [warning]);
+    assert_eq!(record.warnings.texts(), [warning]);
 }
 
 /// CDK's default policy of a project's role names the project's log group and reports.
@@ -154,7 +154,7 @@ async fn a_policy_that_names_the_user_of_its_role_is_no_warning() {
         "Policy": row("AWS::IAM::Policy", "policy", json!({"Roles": ["build"], "PolicyName": "policy"}), &["Role", "Project"]),
     });
     deploy(&fixture, "S", rows);
-    assert_eq!(planned(&fixture, json!({})).await.warnings, [""; 0]);
+    assert_eq!(planned(&fixture, json!({})).await.warnings.texts(), [""; 0]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -117,7 +117,7 @@ async fn a_table_that_a_neighbour_names_is_retained_with_its_key_under_every_pre
         let why = format!("Link of App in us-east-1{under} uses it");
         assert_eq!(record.resources["Data/Table"].message.as_ref(), Some(&why));
         assert_eq!(record.resources["Data/Key"].message, Some(format!("Data/Table needs it and stays: {why}")));
-        assert_eq!(record.warnings, [format!("Data/Table is retained: {why}")]);
+        assert_eq!(record.warnings.texts(), [format!("Data/Table is retained: {why}")]);
         assert!(fixture.object(&record.run.key().state()).is_none());
         assert!(fixture.object(&record.run.key().leftovers()).unwrap().contains(&why));
     }
@@ -162,7 +162,7 @@ async fn a_policy_retains_a_table_whether_or_not_its_stack_is_protected() {
         let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Data") }).await;
         let stays = !is_confirmed;
         assert_eq!(record.resources["Data/Table"].status, if stays { Status::Retained } else { Status::Deleted }, "{protection}");
-        assert!(record.warnings[0].contains("an IAM policy in Grant of App in us-east-1 names"), "{:?}", record.warnings);
+        assert!(record.warnings[0].text.contains("an IAM policy in Grant of App in us-east-1 names"), "{:?}", record.warnings);
     }
     let fixture = Fixture::new();
     put(&fixture, "cdkd/Data", data());
@@ -206,7 +206,11 @@ async fn a_key_stays_if_ebb_may_not_ask_for_the_default_key_of_the_bucket() {
         fixture.fail("GetBucketEncryption ".into(), 1, BucketErrorKind::Denied);
         let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Data") }).await;
         assert!(record.counts().is_clean() && with_status(&record, Status::Retained) == retained);
-        assert!(record.warnings.iter().all(|warning| warning.contains("s3:GetEncryptionConfiguration")), "{:?}", record.warnings);
+        assert!(
+            record.warnings.texts().into_iter().all(|warning| warning.contains("s3:GetEncryptionConfiguration")),
+            "{:?}",
+            record.warnings
+        );
     }
 }
 
@@ -231,7 +235,7 @@ async fn of_stacks_that_hold_each_other_the_importer_goes_first() {
         assert!(refusal(&fixture, "A", json!({"goesWith": ["B", "Between"]})).await.unwrap().contains("imports Topic"));
         let record = tear_down(&fixture, run_of("B")).await;
         assert_eq!(record.counts().deleted, 2);
-        assert!(record.warnings[0].starts_with("A in us-east-1 uses"), "{:?}", record.warnings);
+        assert!(record.warnings[0].text.starts_with("A in us-east-1 uses"), "{:?}", record.warnings);
     }
 }
 
@@ -328,7 +332,7 @@ async fn a_prefix_that_ebb_may_not_read_retains_the_data_and_a_busy_one_delays_t
         fixture.fail(call.into(), 99, BucketErrorKind::Denied);
         let record = tear_down(&fixture, run).await;
         assert_eq!((with_status(&record, Status::Retained), record.counts().deleted), (vec!["Key", "Table"], 1), "{call}");
-        assert!(record.warnings[0].starts_with("Ebb may not"), "{:?}", record.warnings);
+        assert!(record.warnings[0].text.starts_with("Ebb may not"), "{:?}", record.warnings);
     }
 }
 
@@ -351,7 +355,7 @@ async fn a_large_folder_without_states_is_not_listed_to_its_end() {
     (0..7_000).for_each(|n| drop(fixture.put(&format!("logs/{n}"), "")));
     fixture.put("ebb/runs/cdkd/Old/us-east-1/state.json", "{}");
     let record = tear_down(&fixture, run_of("Data")).await;
-    assert!(record.warnings[0].starts_with("Ebb stopped listing logs/"), "{:?}", record.warnings);
+    assert!(record.warnings[0].text.starts_with("Ebb stopped listing logs/"), "{:?}", record.warnings);
     let calls = fixture.calls();
     assert_eq!(["LIST logs/", "LIST ebb/"].map(|listing| calls.iter().filter(|call| *call == listing).count()), [5, 0]);
 }
@@ -375,7 +379,11 @@ async fn a_preview_goes_beside_its_protected_platform_and_another_preview() {
         let record = tear_down(&fixture, Run { run_id: stack.into(), ..run_of(stack) }).await;
         assert_eq!(record.counts().deleted, record.resources.len(), "{:?}", record.resources);
         assert_eq!(record.resources[&format!("{stack}/BNotificationsEB8DA980")].delete.own_entries_only, is_shared);
-        assert!(!record.warnings.iter().any(|warning| warning.contains("of PrB in us-east-1")), "{:?}", record.warnings);
+        assert!(
+            !record.warnings.texts().into_iter().any(|warning| warning.contains("of PrB in us-east-1")),
+            "{:?}",
+            record.warnings
+        );
         assert!(!record.resources.values().any(|row| row.has_reason(Code::StillNeeded)));
     }
 }

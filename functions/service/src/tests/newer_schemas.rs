@@ -38,8 +38,9 @@ async fn fates(stack: (&str, &Value), neighbour: (&str, &Value)) -> Value {
     let record = fixture.record(&run);
     let resources: BTreeMap<_, _> = record.resources.iter().map(|(id, row)| (id, json!([row.status, row.message]))).collect();
     // Its advice differs, because no teardown of a neighbour with an unknown schema can be advised.
-    let refusal = record.run_error.map(|refusal| json!([refusal.run_result, refusal.refusal, refusal.used_by.map(|by| by.uses)]));
-    json!({"refusal": refusal, "resources": resources, "warnings": record.warnings})
+    let refusal =
+        record.run_error.map(|refusal| json!([refusal.run_result, refusal.refusal, refusal.used_by().map(|by| &by.uses)]));
+    json!({"refusal": refusal, "resources": resources, "warnings": record.warnings.texts()})
 }
 
 #[tokio::test(start_paused = true)]
@@ -147,7 +148,7 @@ async fn only_the_parameter_accepts_a_schema_and_what_ebb_does_not_know_stays_in
     assert_eq!(deleted(&record), ["Jobs"]);
     let warning = "Ebb does not know cdkd's schema 20, and continues because the parameter AcceptSchemaUpTo accepts it. It ignores \
                    these fields: `hooks`, `resources.*.keepWarm`";
-    assert_eq!(record.warnings[0], warning);
+    assert_eq!(record.warnings[0].text, warning);
     let left: Value = serde_json::from_str(&fixture.object(&path("S")).unwrap()).unwrap();
     let before = state_in_schema_20();
     assert_eq!((&left["version"], &left["hooks"]), (&json!(20), &before["hooks"]));
@@ -190,7 +191,7 @@ async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     fixture.restart(&[ACCEPT_20]);
     let record = tear_down(&fixture, tidy(), &[]).await;
     assert_eq!(record.counts().deleted, 1);
-    assert!(record.warnings[0].contains("does not know cdkd's schema 20"), "{:?}", record.warnings);
+    assert!(record.warnings[0].text.contains("does not know cdkd's schema 20"), "{:?}", record.warnings);
 }
 
 #[tokio::test(start_paused = true)]

@@ -100,7 +100,7 @@ async fn a_table_that_a_live_stack_needs_says_why_confirm_resources_has_no_effec
     deploy(&fixture, "App", json!({"Api": function("api", json!({"TABLE_NAME": "carts"}))}));
     let record = tear_down(&fixture, Run { confirm_resources: vec!["Carts".into()], ..run_of("Platform") }, &[]).await;
     assert_eq!(deleted(&record), ["Jobs"]);
-    assert!(record.warnings[0].contains("confirmResources does not delete a key or a data store"), "{:?}", record.warnings);
+    assert!(record.warnings[0].text.contains("confirmResources does not delete a key or a data store"), "{:?}", record.warnings);
 }
 
 #[tokio::test(start_paused = true)]

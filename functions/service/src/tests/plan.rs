@@ -311,7 +311,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
     fixture.put("cdkd/Billing/us-east-1/state.json", "{");
     fixture.put_lock(&run.key(), &run, None);
     assert_eq!(Segment::new(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
-    let warnings = fixture.record(&run).warnings;
+    let warnings = fixture.record(&run).warnings.texts();
     let expected = "Ebb could not parse cdkd/Billing/us-east-1/state.json, so it only searched the text for shared resources: \
                     it is no JSON object";
     assert_eq!((warnings.len(), warnings[0].as_str()), (1, expected), "{warnings:?}");

@@ -56,7 +56,7 @@ fn ebb_knows_every_field_that_cdkd_has_written() {
 async fn an_ordinary_stack_has_no_warning() {
     for (name, stack) in [("bucket-notification", "Hook-pr-1"), ("listener-certificate", "Cert"), ("many-types", "WideEbb")] {
         let record = torn_down(&with(&RealBucket::read(name)).await, stack).await;
-        assert_eq!((record.ended.unwrap().result, record.warnings), (RunResult::Deleted, Vec::new()), "{name}");
+        assert_eq!((record.ended.unwrap().result, record.warnings.texts()), (RunResult::Deleted, Vec::new()), "{name}");
     }
 }
 
@@ -66,7 +66,7 @@ async fn an_unknown_field_is_named_without_a_warning() {
     let state = bucket.0.get_mut("cdkd/Cert/us-east-1/state.json").unwrap();
     *state = edit(state, |state| state["pendingHooks"] = json!(["hunter2"]));
     let record = torn_down(&with(&bucket).await, "Cert").await;
-    assert_eq!((record.unknown_fields, record.warnings), (vec!["pendingHooks".to_owned()], Vec::new()));
+    assert_eq!((record.unknown_fields, record.warnings.texts()), (vec!["pendingHooks".to_owned()], Vec::new()));
 }
 
 #[tokio::test(start_paused = true)]

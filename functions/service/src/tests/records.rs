@@ -48,7 +48,7 @@ async fn an_old_copy_that_may_be_someone_elses_stays_in_later_runs() {
     fixture.put(&run_of("S").key().state(), &edit(&state(with_stuck_queue()), |state| state["supersededResources"] = old));
     assert_eq!(deleted(&tear_down(&fixture, run_of("S"), &[]).await), ["Orders"]);
     let again = tear_down(&fixture, run_of("S"), &[]).await;
-    assert!(deleted(&again).is_empty() && again.warnings[0].starts_with("Ebb does not delete"), "{:?}", again.warnings);
+    assert!(deleted(&again).is_empty() && again.warnings[0].text.starts_with("Ebb does not delete"), "{:?}", again.warnings);
 }
 
 #[tokio::test(start_paused = true)]

@@ -248,7 +248,7 @@ async fn a_teardown_names_a_nested_stack_that_has_only_a_journal() {
             (result(&record), Vec::from_iter(&record.remains.stray_stacks)),
             (RunResult::Deleted, vec![&"Shop~Data".to_owned()])
         );
-        assert!(record.warnings.iter().any(|warning| warning.contains("its rollback journal records resources")));
+        assert!(record.warnings.texts().into_iter().any(|warning| warning.contains("its rollback journal records resources")));
 
         assert!(refusal(&fixture, "Shop", json!({"ifExists": true})).await.unwrap().contains("Shop~Data in us-east-1"));
         assert!(

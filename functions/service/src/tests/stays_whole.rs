@@ -124,7 +124,7 @@ async fn what_only_watches_an_exported_resource_gets_a_warning() {
     let record = tear_down(&fixture, run_of("Data")).await;
     assert_eq!(record.counts().deleted, 3);
     assert!(
-        record.warnings[0].starts_with("Alarm of Monitoring in us-east-1 watches or admits Data/Table"),
+        record.warnings[0].text.starts_with("Alarm of Monitoring in us-east-1 watches or admits Data/Table"),
         "{:?}",
         record.warnings
     );

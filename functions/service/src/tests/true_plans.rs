@@ -49,7 +49,7 @@ fn with_other() -> Run {
 }
 
 fn warnings(record: &RunRecord) -> String {
-    json!(record.warnings).to_string()
+    json!(record.warnings.texts()).to_string()
 }
 
 #[tokio::test(start_paused = true)]
@@ -160,7 +160,7 @@ async fn a_refusal_under_the_lock_does_not_advise_the_teardown_of_a_kept_stack()
     deploy(&fixture, "Other", json!({"Sender": sender()}));
     fixture.put("ebb/kept/cdkd/Other/us-east-1.json", r#"{"until": "2099-01-31"}"#);
     let refusal = tear_down(&fixture, run_of("S"), &[]).await.run_error.unwrap();
-    assert!(refusal.used_by.unwrap().stacks[0].is_held, "{}", refusal.message);
+    assert!(refusal.used_by().unwrap().stacks[0].is_held, "{}", refusal.message);
 }
 
 #[tokio::test(start_paused = true)]
@@ -197,7 +197,7 @@ async fn a_refusal_blames_a_keep_only_if_goes_with_names_the_stack_that_refuses(
             fixture.put("ebb/kept/cdkd/Other/us-east-1.json", r#"{"until": "2099-01-31"}"#);
         }
         let refusal = plan(&fixture, &Run { goes_with: vec![named.into()], ..run_of("S") }).await.run_error.unwrap();
-        assert_eq!(refusal.used_by.unwrap().notes.concat().contains("goesWith has no effect"), is_blamed, "{named}");
+        assert_eq!(refusal.used_by().unwrap().notes.concat().contains("goesWith has no effect"), is_blamed, "{named}");
     }
 }
 
@@ -221,7 +221,7 @@ async fn the_advice_for_a_cycle_tells_its_members_from_a_stack_that_only_uses_it
         deploy(&fixture, "Third", json!({"Reporter": using("reporter", variables)}));
         let refusal = plan(&fixture, &run).await.run_error.unwrap();
         assert!(refusal.message.contains("together with Other, in one sweep or one `ebb destroy`, after Third"), "{refusal}");
-        let used_by = refusal.used_by.unwrap();
+        let used_by = refusal.used_by().unwrap();
         assert_eq!(Vec::from_iter(used_by.together.iter().map(|user| user.stack.as_str())), ["Other"]);
         let stacks = Vec::from_iter(used_by.stacks.iter().map(|user| (user.stack.as_str(), user.by_name)));
         assert!(stacks.len() == 2 && stacks.contains(&("Third", by_name)), "{stacks:?}");

@@ -17,7 +17,7 @@ mod unsettled;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use candidate::Candidate;
-use ebb_model::cause::warning::{Warning, WarningKind, WarningKinds, Warnings};
+use ebb_model::cause::warning::{Warning, WarningKind, Warnings};
 use ebb_model::cdkd::identity::Hash;
 use ebb_model::json::is_default;
 use ebb_model::{Caution, Code, Instant, Run, RunError, RunResult, Scope, text};
@@ -31,6 +31,7 @@ pub use traces::{Behind, OtherCopies, OutsideData, ResourceAddress, Traces};
 
 use crate::Status;
 use crate::stored::record::foreseen::Foresight;
+use crate::stored::warnings::WarningsOfRun;
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
 pub const RECORD_VERSION: u64 = 11;
@@ -89,14 +90,9 @@ pub struct RunRecord {
     /// When the neighbours were last read; see [`crate::neighbours`].
     #[serde(default, skip_serializing_if = "is_default")]
     pub neighbours_at: Instant,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
-    /// Those of the warnings by which a program decides something.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub warning_kinds: WarningKinds,
-    /// The kinds of the warnings that are not general, by their texts.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub kinds_of_warnings: BTreeMap<String, WarningKind>,
+    #[serde(flatten, serialize_with = "WarningsOfRun::write", deserialize_with = "WarningsOfRun::read")]
+    #[cfg_attr(feature = "testing", schemars(with = "WarningsOfRun"))]
+    pub warnings: Warnings,
     /// The fields of the states that Ebb does not know.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown_fields: Vec<String>,
@@ -204,16 +200,8 @@ impl RunRecord {
         self.add_warning(caution.into(), message);
     }
 
-    /// Adds a warning, display-safe and only once, and remembers its kind and the first warning of that kind.
     pub(crate) fn add_warning(&mut self, kind: WarningKind, message: &str) {
-        let message = text::display(message);
-        if !self.warnings.contains(&message) {
-            self.warnings.push(message.clone());
-        }
-        if kind != WarningKind::General {
-            self.kinds_of_warnings.insert(message.clone(), kind);
-        }
-        self.warning_kinds.entry(kind).or_insert(message);
+        self.warnings.add(Warning::new(kind, message));
     }
 
     /// Adds the warnings that the record lacks, and returns whether one of them is new.
@@ -227,8 +215,7 @@ impl RunRecord {
 
     /// All warnings, each cut to `max` bytes.
     pub fn sorted_warnings(&self, max: usize) -> Warnings {
-        let kind = |warning: &String| self.kinds_of_warnings.get(warning).copied().unwrap_or(WarningKind::General);
-        self.warnings.iter().map(|warning| Warning { kind: kind(warning), text: text::brief(warning, max) }).collect()
+        self.warnings.iter().map(|warning| Warning { kind: warning.kind, text: text::brief(&warning.text, max) }).collect()
     }
 
     /// Whether a resource is deleted, or is being deleted.

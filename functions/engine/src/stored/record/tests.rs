@@ -54,7 +54,7 @@ fn full() -> RunRecord {
         };
     }
     record.drain_until = Instant::from_millis(9);
-    record.warnings = vec!["w".into()];
+    record.warn(ebb_model::Caution::General, "w");
     record.absent = true;
     record.run_error = Some(RunResult::Refused.because("guards"));
     record.ended = Some(Ended { result: RunResult::Partial, at: Instant::from_millis(11), message: Some("m".into()) });

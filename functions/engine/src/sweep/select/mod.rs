@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_model::cause::warning::{Warning, Warnings};
 use ebb_model::id::nesting;
 use ebb_model::request::label::ShortNames;
 use ebb_model::text::glob;
@@ -29,6 +30,7 @@ use super::{RECORD_VERSION, Select, Sweep};
 use crate::neighbours::importers;
 use crate::stack_order;
 use crate::stack_order::{Edge, cycles, together};
+use crate::stored::warnings::WarningsOfSelection;
 
 /// How the warning about a cycle begins. Stacks that grant each other access are one.
 const UNORDERED: &str = "these need one another, so only imports order them";
@@ -62,11 +64,9 @@ pub struct Selection {
     /// The chosen stacks, with consumers before their producers.
     pub chosen: Vec<Chosen>,
     pub excluded: Vec<Excluded>,
-    /// Warnings for the report, about cycles of reads and about states that could not be read.
-    pub warnings: Vec<String>,
-    /// The kinds of the warnings that are not general, by their texts.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub kinds_of_warnings: BTreeMap<String, WarningKind>,
+    #[serde(flatten, serialize_with = "WarningsOfSelection::write", deserialize_with = "WarningsOfSelection::read")]
+    #[cfg_attr(feature = "testing", schemars(with = "WarningsOfSelection"))]
+    pub warnings: Warnings,
     /// The names, patterns, exclusions and tags of `select` that match no stack here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unmatched: Vec<Term>,
@@ -267,7 +267,7 @@ pub(crate) fn settle_links(
         links.iter().filter(|link| is_meant(&link.hold)).filter_map(Link::edge).collect()
     };
     let strong = edges(|hold| *hold == Hold::Import);
-    let mut warnings = unreadable(trees, &forecasts);
+    let unread = unreadable(trees, &forecasts);
 
     let needs = edges(|hold| matches!(hold, Hold::Need { .. }));
     let mut leave = |forecasts: &mut BTreeMap<usize, Forecast>, left: Vec<(usize, Excluded)>| {
@@ -305,7 +305,6 @@ pub(crate) fn settle_links(
     let all = among(&reads, &forecasts);
     let cycles = stack_order::cycles(&all);
     let unordered = Vec::from_iter(cycles.iter().map(|cycle| format!("{UNORDERED}: {}", names(trees, cycle))));
-    warnings.extend(unordered.iter().cloned());
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
     let common = together::common_consumers(&all, &cycles);
@@ -360,21 +359,19 @@ pub(crate) fn settle_links(
         origin: sweep.origin.clone(),
         chosen,
         excluded,
-        warnings,
         unmatched,
         ..Selection::default()
     };
-    selection.kinds_of_warnings.extend(unordered.into_iter().map(|text| (text, WarningKind::UnorderedCycle)));
+    for (kind, texts) in [(WarningKind::General, unread), (WarningKind::UnorderedCycle, unordered)] {
+        selection.warnings.extend(texts.into_iter().map(|text| Warning { kind, text }));
+    }
     selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
     selection
 }
 
 impl Selection {
-    pub fn warn(&mut self, kind: WarningKind, message: String) {
-        if kind != WarningKind::General {
-            self.kinds_of_warnings.insert(message.clone(), kind);
-        }
-        self.warnings.push(message);
+    pub fn warn(&mut self, kind: WarningKind, text: String) {
+        self.warnings.push(Warning { kind, text });
     }
 
     /// Orders the stacks that record one resource or fill one folder; each of the `sharers` is one such set. The last one that

@@ -215,7 +215,7 @@ fn an_invalid_state_still_keeps_the_stacks_that_it_imports_from() {
     let selected = selection(&stacks, &everything());
     assert_eq!(chosen(&selected), ["Free"]);
     assert_eq!(excluded(&selected), [("Broken", "MalformedState"), ("Net", "ActiveImports"), ("New", "UnsupportedVersion")]);
-    assert_eq!(selected.warnings, ["New in us-east-1 could not be read, so Ebb does not know what it imports"]);
+    assert_eq!(selected.warnings.texts(), ["New in us-east-1 could not be read, so Ebb does not know what it imports"]);
 }
 
 /// Such a stack may need any stack, also one without outputs.
@@ -262,7 +262,7 @@ fn one_unreadable_state_does_not_hide_the_imports_of_its_tree() {
     assert_eq!((chosen(&selected), selected.warnings.len()), (vec!["Web", "Net"], 0));
     let selected = selection(&[stack("Net").exports(), stack("Web").imports(&["Net"]), odd()], &select(&["Net"]));
     assert_eq!((chosen(&selected), excluded(&selected)[0]), (vec![], ("Net", "ActiveImports")));
-    assert_eq!(selected.warnings, ["Web in us-east-1 could not be read, so Ebb does not know what it imports"]);
+    assert_eq!(selected.warnings.texts(), ["Web in us-east-1 could not be read, so Ebb does not know what it imports"]);
 }
 
 /// Stacks that import in a cycle cannot be torn down. A cycle with weak reads only has no order.
@@ -281,7 +281,10 @@ fn cycles_are_reported() {
     assert_eq!(selected.excluded[0].problem, Some(Problem::Cycle));
     assert_eq!(chosen(&selected), ["Base", "Deep", "Under"]);
     assert_eq!(selected.chosen[1].after, [0]);
-    assert_eq!(selected.warnings, ["these need one another, so only imports order them: Base in us-east-1, Under in us-east-1"]);
+    assert_eq!(
+        selected.warnings.texts(),
+        ["these need one another, so only imports order them: Base in us-east-1, Under in us-east-1"]
+    );
 }
 
 /// The oldest stacks come first. A stack over the limit never imports from a chosen one.

@@ -55,9 +55,8 @@ pub(super) fn each(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<WarningG
                 });
             }
         }
-        for text in &selection.warnings {
-            let kind = selection.kinds_of_warnings.get(text).copied().unwrap_or(WarningKind::General);
-            all.push(sweep_warning(kind, format!("{account}{text}")));
+        for Warning { kind, text } in selection.warnings.iter() {
+            all.push(sweep_warning(*kind, format!("{account}{text}")));
         }
     }
     all.sort_by_key(|warning| warning.kind.rank());

@@ -34,7 +34,7 @@ fn planned(states: &[(&str, &str, Layout)]) -> Value {
     }
     assert_eq!(bench.record.answer.next, PlanNext::Finish);
     json!({
-        "preflights": preflights, "waves": waves, "decided": decided, "warnings": bench.record.warnings,
+        "preflights": preflights, "waves": waves, "decided": decided, "warnings": bench.record.warnings.texts(),
         "removed": bench.record.stacks.iter().filter(|(_, digests)| digests.removed).map(|(stack, _)| stack).collect::<Vec<_>>(),
         "counts": bench.record.counts(),
     })

@@ -216,6 +216,6 @@ fn only_notifications_that_stay_in_a_shared_bucket_get_a_warning() {
         bench.record.resources.get_mut(&super::full("Helper")).unwrap().delete.own_entries_only = true;
         let bench = bench.finished(|task: &Task| TaskResult { message: Some(note.to_owned()), ..succeeds(task) });
         assert_eq!(bench.status("Helper"), Status::Deleted);
-        assert_eq!(bench.record.warnings.iter().filter(|warning| warning.ends_with(note)).count(), expected);
+        assert_eq!(bench.record.warnings.texts().into_iter().filter(|warning| warning.ends_with(note)).count(), expected);
     }
 }

@@ -19,9 +19,9 @@ fn the_run_warns_of_what_the_list_of_leftovers_lacks() {
         bench.plan(&[]);
         bench.plan(&[TaskResult { blockers, ..bench.result("Server", CLEAR) }]);
         bench.plan(&bench.all(TaskOutcome::Deleted));
-        let warning = bench.record.warnings.iter().find(|warning| warning.contains("list of leftovers"));
+        let warning = bench.record.warnings.texts().into_iter().find(|warning| warning.contains("list of leftovers"));
         assert_eq!(warning.is_some(), expected.is_some(), "{warning:?}");
-        assert!(warning.zip(expected).is_none_or(|(warning, words)| warning.contains(words)), "{warning:?}");
+        assert!(warning.as_ref().zip(expected).is_none_or(|(warning, words)| warning.contains(words)), "{warning:?}");
     }
 }
 

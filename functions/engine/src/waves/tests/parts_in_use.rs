@@ -57,7 +57,7 @@ fn a_deployment_stays_with_a_warning_on_an_api_that_outlives_the_stack() {
         }
         assert_eq!(refuse(&mut bench, Remedy::EndUse), PlanNext::Finish);
         assert_eq!((bench.status("Deployment"), bench.record.counts().left()), (Status::Retained, 0));
-        assert!(json!(bench.record.warnings).to_string().contains("a stage of its API still serves it"));
+        assert!(json!(bench.record.warnings.texts()).to_string().contains("a stage of its API still serves it"));
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) struct NextRequest<'a> {
 impl<'a> NextRequest<'a> {
     /// Returns the request of a run that has ended with `result`, and notes whether the state has recorded what it retains.
     pub(super) fn after(record: &'a RunRecord, result: RunResult) -> Self {
-        let is_written = !record.warning_kinds.contains_key(&WarningKind::StateNotWritten);
+        let is_written = record.warnings.first_of(WarningKind::StateNotWritten).is_none();
         NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::from_run(&record.run) }
     }
 

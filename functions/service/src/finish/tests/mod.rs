@@ -339,7 +339,7 @@ async fn a_state_that_cannot_be_written_is_a_warning_and_one_that_cannot_be_dele
     let fixture = prepare(|record| set(record, "S/Queue", Status::Failed, Code::Denied));
     fixture.bucket.rules.deny("PutObject", &key("S").state());
     assert_eq!(fixture.finish().await.unwrap()["error"], "Partial");
-    assert!(fixture.stored().unwrap().warnings.iter().any(|w| w.contains("still lists deleted resources")));
+    assert!(fixture.stored().unwrap().warnings.texts().into_iter().any(|w| w.contains("still lists deleted resources")));
     assert_eq!(fixture.lock("S"), None);
 
     let fixture = prepare(|_| {});
@@ -379,7 +379,7 @@ async fn a_deletion_protection_that_was_not_switched_on_again_is_reported() {
         }
         fixture.finish().await.unwrap();
         let what = "this run switched its deletion protection off and did not switch it on again";
-        assert_eq!(fixture.stored().unwrap().warnings, [format!("S/Queue: {what}")], "{status:?}");
+        assert_eq!(fixture.stored().unwrap().warnings.texts(), [format!("S/Queue: {what}")], "{status:?}");
         let report: Value = serde_json::from_str(&fixture.body(&key("S").report_json(&fixture.run.run_id)).unwrap()).unwrap();
         let summary = |left: &&Value| left["kind"] == "unprotected" && left["id"] == "S/Queue" && left["what"] == what;
         assert_eq!(report["leftovers"].as_array().unwrap().iter().filter(summary).count(), 1, "{status:?}");

@@ -12,7 +12,7 @@ async fn it_calls_at_once_also_after_another_push_and_a_renamed_table_does_not()
         let mut preview = Preview::after(name).await;
         let record = preview.tear_down(all_options()).await;
         let calls = StuckLeftover::among(&preview.list().await, &record.run);
-        let warnings = record.warnings.iter().filter(|warning| warning.starts_with("a cancelled deployment"));
+        let warnings = record.warnings.texts().into_iter().filter(|warning| warning.starts_with("a cancelled deployment"));
         assert_eq!([calls.len(), warnings.count()], [usize::from(name != "renamed"); 2], "{name}");
     }
 }

@@ -113,7 +113,7 @@ async fn each_source_alone_finds_a_removed_table() {
         let record = preview.tear_down(json!({})).await;
         assert_nothing_is_lost(&preview).await;
         assert_eq!(preview.entry(TABLE).await.facts.confirmable, lacking == "events");
-        let warning = record.warning_kinds.get(&WarningKind::NotDeleted);
+        let warning = record.warnings.first_of(WarningKind::NotDeleted);
         assert_eq!(warning.is_some_and(|warning| warning.contains("s3:GetObjectVersion")), lacking == "the right");
         assert_eq!(record.warnings.len(), usize::from(warning.is_some()), "{:?}", record.warnings);
     }
@@ -130,11 +130,11 @@ async fn a_key_stays_if_ebb_cannot_read_an_old_version_of_its_state() {
     let record = preview.tear_down(json!({"dryRun": true})).await;
     let (id, key) = record.resources.iter().find(|(_, row)| row.resource_type == "AWS::KMS::Key").unwrap();
     assert!(key.is_retained() && key.message.as_ref().unwrap().contains("too large"), "{key:?}");
-    assert!(!record.warning_kinds.contains_key(&WarningKind::LostData), "{:?}", record.warnings);
+    assert!(record.warnings.first_of(WarningKind::LostData).is_none(), "{:?}", record.warnings);
 
     let confirm_resources = vec![id.split_once('/').unwrap().1.to_owned()];
     let confirmed = preview.run(Run { confirm_resources, ..record.run.clone() }).await;
-    assert!(confirmed.warning_kinds[&WarningKind::LostData].contains("too large"), "{:?}", confirmed.warnings);
+    assert!(confirmed.warnings.first_of(WarningKind::LostData).unwrap().contains("too large"), "{:?}", confirmed.warnings);
 }
 
 #[tokio::test(start_paused = true)]

@@ -244,8 +244,9 @@ async fn a_run_names_the_data_that_still_needs_a_confirmed_key() {
                 plan.resources.into_iter().filter(|(_, row)| row.physical_id == KEY).map(|(id, _)| id).collect();
         }
         let record = tear_down(&fixture, Run { dry_run, ..request }, &[]).await;
-        let warnings: Vec<&String> = record.warnings.iter().filter(|warning| warning.contains("the need for")).collect();
-        let names_both = matches!(warnings[..], [one] if one.contains("A/Table") && one.contains("B/Table"));
+        let warnings: Vec<String> =
+            record.warnings.texts().into_iter().filter(|warning| warning.contains("the need for")).collect();
+        let names_both = matches!(&warnings[..], [one] if one.contains("A/Table") && one.contains("B/Table"));
         assert!(names_both, "{dry_run} {as_leftover}: {:?}", record.warnings);
     }
 }

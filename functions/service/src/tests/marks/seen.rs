@@ -71,7 +71,7 @@ async fn a_key_whose_mark_cannot_be_written_stays_in_its_state() {
     fixture.fail(format!("PUT {}", needed_key(KEY)), 99, BucketErrorKind::Denied);
     let record = tear_down(&fixture, run_of("Keys"), &[]).await;
     assert_eq!((deleted(&record), record.resources["Keys/Key"].status), (vec!["Other"], Status::Blocked));
-    assert!(record.warnings[0].contains("could not write the note"), "{:?}", record.warnings);
+    assert!(record.warnings[0].text.contains("could not write the note"), "{:?}", record.warnings);
     assert!(fixture.object("cdkd/Keys/us-east-1/state.json").unwrap().contains(KEY));
 
     fixture.fail(format!("PUT {}", needed_key(KEY)), 0, BucketErrorKind::Denied);

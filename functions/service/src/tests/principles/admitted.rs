@@ -29,7 +29,7 @@ async fn plan(fixture: &Fixture, run: Run) -> RunRecord {
 
 async fn warnings(fixture: &Fixture, run: Run) -> Vec<String> {
     let record = plan(fixture, run).await;
-    record.kinds_of_warnings.into_iter().filter(|(_, kind)| *kind == WarningKind::OtherStack).map(|(text, _)| text).collect()
+    record.warnings.iter().filter(|warning| warning.kind == WarningKind::OtherStack).map(|warning| warning.text.clone()).collect()
 }
 
 #[tokio::test(start_paused = true)]
@@ -58,7 +58,7 @@ async fn the_data_is_retained_without_its_policy_until_a_run_has_delete_retained
             "{resources}: {why}"
         );
         let confirmed = plan(&fixture, Run { confirm_resources: vec!["Data".to_owned()], ..run_of("S") }).await;
-        assert!(confirmed.resources["S/Data"].would_be_deleted() && confirmed.warning_kinds.contains_key(&WarningKind::LostData));
+        assert!(confirmed.resources["S/Data"].would_be_deleted() && confirmed.warnings.first_of(WarningKind::LostData).is_some());
 
         assert_eq!(left_by_teardown(&fixture, &[]).await[0], "Data");
         assert_eq!(left_by_tidy(&fixture).await, NOTHING);
