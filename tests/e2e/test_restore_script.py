@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from app import REGION, App
+from app import REGION, ROOT, App
 from aws_cli import aws_cli
 from emulator import Emulator, seed
 from emulator.command import Command, Ran, Terminal
@@ -402,10 +402,31 @@ def test_what_a_failed_deployment_has_created_does_not_hold_the_old_log_group(ap
     seed.parameter(stack, "Link")
     stack.rows["Link"]["properties"]["Value"] = f"arn:aws:logs:{REGION}:000000000000:log-group:{GROUP}{stack.named('Api')}:*"
     stack.write(version=14)
+    journal = json.loads((ROOT / "tests/states/buckets/cancelled/cdkd/Shop-pr-7-Api/us-east-1/rollback-journal.json").read_text())
+    (segment,), link = journal["segments"], stack.rows["Link"]
+    segment["operations"][0] |= {"logicalId": "Link", **{field: link[field] for field in ("resourceType", "physicalId", "properties")}}
+    segment["failedOperations"] = []
+    app.put(f"cdkd/{stack.name}/{REGION}/rollback-journal.json", journal | {"stackName": stack.name})
     run = write_script(ebb, stack.name)
     with aws_cli() as folder:
         stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
     assert stopped.code == 1 and "delete-log-group" in stopped.out
+
+
+def test_an_old_log_group_has_no_delete_while_ebb_may_not_read_other_stacks(app, ebb):
+    torn_down(app, ebb, "Unsure", has_logs=True)
+    seed.StackBuilder(app.emulator, "Hidden").write(prefix="closed")
+    app.emulator.add_faults(
+        {"service": "s3", "action": "ListObjectsV2", "match": "closed", "agent": "rust", "code": "AccessDenied", "status": 403, "forever": True}
+    )
+    written = ebb("restore", "Unsure")
+    assert "Ebb may not list" in written.out + written.err
+    (script,) = ebb.home.glob("*.sh")
+    assert "delete-log-group" not in script.read_text()
+    script.unlink()
+    app.emulator.remove_faults()
+    write_script(ebb, "Unsure")
+    assert "delete-log-group" in script.read_text()
 
 
 @pytest.mark.parametrize(("name", "cause"), [("Saved", "someone has saved it"), ("Needed", "Monitoring")])

@@ -6,8 +6,10 @@ use ebb_engine::marks::holder::Gone;
 use ebb_engine::neighbours::Need;
 use ebb_engine::restore::ways_back::OldLogs;
 use ebb_engine::stored::list::List;
-use ebb_model::{Result, Run, root_of};
+use ebb_model::{Result, root_of};
 use ebb_store::IndexedState;
+use ebb_store::cdkd::prefixes::AllStates;
+use ebb_store::cdkd::state_file::from_journal;
 use ebb_store::marks::retained::ListedMarks;
 
 use crate::neighbours::Neighbourhood;
@@ -35,19 +37,24 @@ pub(super) async fn add_causes(groups: &mut [OldLogs], list: &List, at: Neighbou
 async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap<String, String>> {
     let mut around = Around::without_lists(at).await?;
     // A deployment that has failed at the group has already created resources that name it.
-    around.states.states.retain(|(prefix, state)| !is_own_state(prefix, state, at.run));
+    let run = at.run;
+    let is_own =
+        |prefix: &str, stack: &str, region: &str| prefix == run.prefix && region == run.region && root_of(stack) == run.stack;
+    let AllStates { states, journals, .. } = &mut around.states;
+    states.retain(|(prefix, IndexedState { listed, .. })| {
+        !is_own(prefix, &listed.stack, listed.region.as_deref().unwrap_or_default())
+    });
+    journals.retain(|path| !from_journal::stack_at(path).is_some_and(|key| is_own(&key.prefix, &key.stack, &key.region)));
     let survey = Box::pin(survey_of(at, list, &around, None, &Gone::default())).await?;
     let mut needed = BTreeMap::new();
     let Some(choice) = &survey.choice else { return Ok(needed) };
+    let verdict = &survey.found.verdict;
     for (id, entry) in &choice.listed.entries {
-        if let Some(Need::Retain(why) | Need::Hold(why)) = survey.found.verdict.needed.get(id) {
-            needed.insert(entry.physical_id.clone(), why.clone());
-        }
+        let why = match verdict.needed.get(id) {
+            Some(Need::Retain(why) | Need::Hold(why)) => Some(why),
+            _ => verdict.unanswered.get(id),
+        };
+        needed.extend(why.map(|why| (entry.physical_id.clone(), why.clone())));
     }
     Ok(needed)
-}
-
-/// Says whether it is the state of the run's stack, or of one that is nested in it.
-fn is_own_state(prefix: &str, state: &IndexedState, run: &Run) -> bool {
-    prefix == run.prefix && state.listed.region.as_ref() == Some(&run.region) && root_of(&state.listed.stack) == run.stack
 }
