@@ -7,7 +7,7 @@ use ebb_model::cdkd::keys::kept_folder;
 use ebb_model::message::verbatim;
 use ebb_model::time::date::end_of;
 use ebb_model::time::{days, words};
-use ebb_model::{Detail, Instant, Refusal, Result, StackKey, root_of, text};
+use ebb_model::{ErrorDetail, Instant, Refusal, Result, StackKey, root_of, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -125,7 +125,7 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Instant) -
     };
     let mut refusal = Refusal::Kept.because(format!("{stack} is kept{how}")).led_by("Kept");
     if !is_usual {
-        refusal.detail = Detail::MisnamedKeep;
+        refusal.detail = ErrorDetail::MisnamedKeep;
     }
     Err(refusal)
 }

@@ -173,7 +173,7 @@ impl RunOutput {
         }
     }
 
-    /// Returns the error that this output reports. An output has no field for `Detail::WasDeleted`.
+    /// Returns the error that this output reports. An output has no field for `ErrorDetail::WasDeleted`.
     pub fn into_error(self) -> RunError {
         let RunOutput {
             result: run_result,
@@ -324,7 +324,7 @@ pub struct Plan {
 
 #[cfg(test)]
 mod tests {
-    use ebb_model::Detail;
+    use ebb_model::ErrorDetail;
     use serde_json::json;
 
     use super::*;
@@ -332,11 +332,11 @@ mod tests {
     #[test]
     fn every_detail_of_a_refusal_survives_an_output_and_a_cause() {
         for detail in [
-            Detail::None,
-            Detail::UsedBy(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
-            Detail::Locked(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
-            Detail::MisnamedKeep,
-            Detail::AllowStacks("Dev*,Shop".into()),
+            ErrorDetail::None,
+            ErrorDetail::UsedBy(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
+            ErrorDetail::Locked(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
+            ErrorDetail::MisnamedKeep,
+            ErrorDetail::AllowStacks("Dev*,Shop".into()),
         ] {
             let refusal = Refusal::LockedByOther.because("it is locked").led_by("Locked");
             let error = RunError { detail, ..refusal }.or_choose(Choice::new("To wait", "lockWait", 60));

@@ -31,7 +31,7 @@ pub use aws::{
     Accounts, Bucket, BucketError, BucketErrorKind, Caller, End, Execution, Executions, ListedObject, Listing, Object, Put,
     Services, Span, StateBucket, Version, When,
 };
-pub use cause::detail::Detail;
+pub use cause::detail::ErrorDetail;
 pub use cause::reason::{Code, Reason};
 pub use cause::refusal::Refusal;
 pub use cause::remedy::Remedy;

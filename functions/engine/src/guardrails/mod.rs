@@ -22,8 +22,8 @@ use ebb_model::pull_request::Patterns;
 use ebb_model::request::MAX_STACKS;
 use ebb_model::text::glob;
 use ebb_model::{
-    Detail, Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region,
-    is_stack_name, root_of, text,
+    ErrorDetail, Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account,
+    is_region, is_stack_name, root_of, text,
 };
 use globset::GlobSet;
 pub(crate) use protect_tags::ProtectTags;
@@ -257,7 +257,7 @@ impl Guardrails {
         if !is_stack_name(stack) {
             return refusal;
         }
-        RunError { detail: Detail::AllowStacks(with_allowed(&self.allowed_stacks, root_of(stack)).into()), ..refusal }
+        RunError { detail: ErrorDetail::AllowStacks(with_allowed(&self.allowed_stacks, root_of(stack)).into()), ..refusal }
     }
 
     /// Checks the options that Ebb's administrator denies, or allows only for some stacks with their nested stacks.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ebb_model::cause::refusal::Locked;
 use ebb_model::message::{Part, verbatim};
 use ebb_model::time::{rounded_up, words};
-use ebb_model::{Detail, Instant, Refusal, Run, RunError, StackKey, Target, text};
+use ebb_model::{ErrorDetail, Instant, Refusal, Run, RunError, StackKey, Target, text};
 use serde::Serialize;
 
 use super::body::LOCKED;
@@ -62,7 +62,7 @@ impl Contention {
         let holder = self.info.as_ref().and_then(|info| info.owner.rsplit_once('/'));
         let own_machine = run.owner.rsplit_once('/').map(|(machine, _)| machine);
         let teardown = holder.filter(|(machine, _)| Some(*machine) == own_machine).map(|(_, name)| text::brief(name, 80));
-        let detail = Detail::Locked(Box::new(Locked { stack: text::brief(&key.stack, 255), teardown }));
+        let detail = ErrorDetail::Locked(Box::new(Locked { stack: text::brief(&key.stack, 255), teardown }));
         RunError { detail, ..self.refusal().because(self.message(&ForceUnlockInput::new(run, key), now)) }
     }
 

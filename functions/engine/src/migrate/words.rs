@@ -1,4 +1,4 @@
-//! A run record up to version 2 tells a cause only in a sentence. This module reads those sentences, and no other code reads any.
+//! A run record up to version 2 tells a cause only in a sentence. This module reads those sentences.
 //! The texts here are the stored ones: they stay as they are when today's messages change.
 
 use ebb_model::cause::warning::{WarningKind, Warnings};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::cause::refusal::{Used, UsedBy, User};
 use ebb_model::request::short_id;
-use ebb_model::{Detail, RequestOption, Result, Run, RunError, RunResult, StackKey, text};
+use ebb_model::{ErrorDetail, RequestOption, Result, Run, RunError, RunResult, StackKey, text};
 
 use super::needs::Word;
 use super::verdict::{Judge, JudgedUse, Seen};
@@ -119,7 +119,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
     used_by.used.sort();
     used_by.used.dedup();
     used_by.fit();
-    Err(RunError { detail: Detail::UsedBy(Box::new(used_by)), choices, ..RunResult::ActiveImports.because(message) })
+    Err(RunError { detail: ErrorDetail::UsedBy(Box::new(used_by)), choices, ..RunResult::ActiveImports.because(message) })
 }
 
 /// Describes the use of `id` by `other`, which it names with its region and prefix only if these are not both the run's.
@@ -132,7 +132,7 @@ fn use_of(judge: &Judge<'_>, other: &Seen, id: &str) -> Used {
 /// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the other `members`, because none can be torn
 /// down first. The stacks `outside` use the cycle, and have to go before it.
 pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, members: Vec<User>, outside: &[User]) -> RunError {
-    let Detail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
+    let ErrorDetail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
     let uses = uses_in_words(run, used_by);
     let names = |stacks: &[User]| list(&stacks.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
     refusal.message =
@@ -147,7 +147,7 @@ pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, members: Vec<User>, ou
 
 /// The `refusal` of a stack that waits for a cycle which no order tears down. `why` ends with the way out.
 pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> RunError {
-    let Detail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
+    let ErrorDetail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
     let note = format!("No order deletes these stacks, because {why}");
     refusal.message = format!("{}. {note}", uses_in_words(run, used_by));
     used_by.note(&note);

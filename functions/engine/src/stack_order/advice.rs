@@ -1,7 +1,7 @@
 //! Corrects the advice to tear other stacks down first, after the planner has asked what would refuse each of these teardowns.
 
 use ebb_model::cause::refusal::{UsedBy, User};
-use ebb_model::{Detail, Run, RunError, root_of, text};
+use ebb_model::{ErrorDetail, Run, RunError, root_of, text};
 
 /// How many uses or stacks a message names.
 const NAMED: usize = 3;
@@ -96,7 +96,7 @@ pub fn doubts_among<'a>(run: &Run, asked: &'a [Asked]) -> Vec<Doubt<'a>> {
 
 /// The `refusal` of `run` with all stacks that have to be torn down first, or with the reason why one of them cannot be.
 pub fn with_answers(mut refusal: RunError, run: &Run, asked: &[Asked]) -> RunError {
-    let Detail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
+    let ErrorDetail::UsedBy(used_by) = &mut refusal.detail else { return refusal };
     let is_indirect = |one: &&Asked| !used_by.stacks.iter().chain(&used_by.together).any(|user| user.is_same(&one.user));
     let indirect: Vec<String> = asked.iter().filter(is_indirect).map(|one| one.user.stack.clone()).collect();
     if let Some((held, why)) = asked.iter().find_map(|one| Some((&one.user.stack, one.hold()?))) {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub(crate) struct WarningsOfRun {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
-    /// Those of the warnings by which a program decides something.
+    /// The first warning of each kind.
     #[serde(default, skip_serializing_if = "is_default")]
     warning_kinds: WarningKinds,
     /// The kinds of the warnings that are not general, by their texts.

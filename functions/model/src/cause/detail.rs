@@ -7,7 +7,7 @@ use super::refusal::{Locked, UsedBy};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema), schemars(with = "DetailFields"))]
 #[serde(from = "DetailFields", into = "DetailFields")]
-pub enum Detail {
+pub enum ErrorDetail {
     None,
     /// Other stacks use the stack.
     UsedBy(Box<UsedBy>),
@@ -20,7 +20,7 @@ pub enum Detail {
     WasDeleted,
 }
 
-/// The members that a [`Detail`] has in the JSON of its error.
+/// The members that a [`ErrorDetail`] has in the JSON of its error.
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -42,29 +42,29 @@ pub struct DetailFields {
     pub was_deleted: bool,
 }
 
-impl From<DetailFields> for Detail {
-    fn from(fields: DetailFields) -> Detail {
+impl From<DetailFields> for ErrorDetail {
+    fn from(fields: DetailFields) -> ErrorDetail {
         match fields {
-            DetailFields { used_by: Some(used_by), .. } => Detail::UsedBy(used_by),
-            DetailFields { locked: Some(locked), .. } => Detail::Locked(locked),
-            DetailFields { is_keep_misnamed: true, .. } => Detail::MisnamedKeep,
-            DetailFields { allow_stacks: Some(stacks), .. } => Detail::AllowStacks(stacks),
-            DetailFields { was_deleted: true, .. } => Detail::WasDeleted,
-            _ => Detail::None,
+            DetailFields { used_by: Some(used_by), .. } => ErrorDetail::UsedBy(used_by),
+            DetailFields { locked: Some(locked), .. } => ErrorDetail::Locked(locked),
+            DetailFields { is_keep_misnamed: true, .. } => ErrorDetail::MisnamedKeep,
+            DetailFields { allow_stacks: Some(stacks), .. } => ErrorDetail::AllowStacks(stacks),
+            DetailFields { was_deleted: true, .. } => ErrorDetail::WasDeleted,
+            _ => ErrorDetail::None,
         }
     }
 }
 
-impl From<Detail> for DetailFields {
-    fn from(detail: Detail) -> DetailFields {
+impl From<ErrorDetail> for DetailFields {
+    fn from(detail: ErrorDetail) -> DetailFields {
         let mut fields = DetailFields::default();
         match detail {
-            Detail::None => {}
-            Detail::UsedBy(used_by) => fields.used_by = Some(used_by),
-            Detail::Locked(locked) => fields.locked = Some(locked),
-            Detail::MisnamedKeep => fields.is_keep_misnamed = true,
-            Detail::AllowStacks(stacks) => fields.allow_stacks = Some(stacks),
-            Detail::WasDeleted => fields.was_deleted = true,
+            ErrorDetail::None => {}
+            ErrorDetail::UsedBy(used_by) => fields.used_by = Some(used_by),
+            ErrorDetail::Locked(locked) => fields.locked = Some(locked),
+            ErrorDetail::MisnamedKeep => fields.is_keep_misnamed = true,
+            ErrorDetail::AllowStacks(stacks) => fields.allow_stacks = Some(stacks),
+            ErrorDetail::WasDeleted => fields.was_deleted = true,
         }
         fields
     }

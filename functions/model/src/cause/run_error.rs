@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::detail::Detail;
+use super::detail::ErrorDetail;
 use super::refusal::{Choice, Refusal, UsedBy, with_choices};
 use super::run_result::RunResult;
 use crate::text;
@@ -24,7 +24,7 @@ pub struct RunError {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<Refusal>,
     #[serde(flatten)]
-    pub detail: Detail,
+    pub detail: ErrorDetail,
     /// Ways out for a person. The message names no option that Ebb's administrator can forbid: these do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<Choice>,
@@ -40,7 +40,7 @@ impl RunResult {
             message: text::display(message.as_ref()),
             gist: None,
             refusal: None,
-            detail: Detail::None,
+            detail: ErrorDetail::None,
             choices: Vec::new(),
         }
     }
@@ -77,7 +77,7 @@ impl RunError {
 
     /// Returns the stacks that use the refused one, if these are the cause.
     pub fn used_by(&self) -> Option<&UsedBy> {
-        if let Detail::UsedBy(used_by) = &self.detail { Some(used_by) } else { None }
+        if let ErrorDetail::UsedBy(used_by) = &self.detail { Some(used_by) } else { None }
     }
 
     /// Puts a code for programs before the message. The gist is the message without it.
@@ -97,7 +97,7 @@ impl RunError {
     /// Adds a sentence to the message, and to the notes of a screen that lists the users of the stack in its place.
     pub fn add_note(&mut self, note: &str) {
         self.message = text::display(&format!("{}. {note}", self.message));
-        if let Detail::UsedBy(used_by) = &mut self.detail {
+        if let ErrorDetail::UsedBy(used_by) = &mut self.detail {
             used_by.note(note);
         }
     }
@@ -125,12 +125,14 @@ impl RunError {
     /// What a person does next.
     pub(crate) fn next_step(&self) -> &'static str {
         match &self.detail {
-            Detail::WasDeleted => "if that is the stack that you mean, it needs no other teardown",
-            Detail::MisnamedKeep => "wait until the keep expires, or delete the object that the message names, then start again",
-            Detail::UsedBy(used_by) if used_by.is_stuck || !used_by.together.is_empty() => {
+            ErrorDetail::WasDeleted => "if that is the stack that you mean, it needs no other teardown",
+            ErrorDetail::MisnamedKeep => {
+                "wait until the keep expires, or delete the object that the message names, then start again"
+            }
+            ErrorDetail::UsedBy(used_by) if used_by.is_stuck || !used_by.together.is_empty() => {
                 "resolve the cycle as the message says"
             }
-            Detail::UsedBy(used_by) if used_by.stacks.iter().any(|user| user.is_held) => {
+            ErrorDetail::UsedBy(used_by) if used_by.stacks.iter().any(|user| user.is_held) => {
                 "deploy the other stacks without the values of this one, or wait until they can be torn down"
             }
             _ => self.refusal.map_or(self.run_result.next_step(), Refusal::next_step),

@@ -147,7 +147,7 @@ impl Warnings {
         first
     }
 
-    /// Adds a warning at the end. If its text is there already, that one only takes its kind, unless this is general.
+    /// Adds a warning at the end. A text that the list has keeps its place, and gets the new kind unless that is `General`.
     pub fn add(&mut self, new: Warning) {
         match self.iter_mut().find(|known| known.text == new.text) {
             Some(known) if new.kind != WarningKind::General => known.kind = new.kind,

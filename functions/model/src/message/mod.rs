@@ -1,8 +1,7 @@
 //! A message consists of parts, and each reader words them for its own people. For example, the console shows the field `deleteData`
 //! and a logical ID, where the command shows `--delete-data` and a construct path.
 //!
-//! Outputs, records and reports have a message as one sentence, in the words for the console. Only [`stored`] takes such a sentence
-//! apart.
+//! Outputs, records and reports have a message as one sentence, in the words for the console. [`stored`] finds its parts again.
 
 mod flags;
 mod stored;

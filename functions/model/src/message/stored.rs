@@ -1,4 +1,4 @@
-//! Finds the parts of a message that is stored as one sentence. Every release has stored the texts below, so they stay as they are.
+//! Finds the parts of a message that is stored as one sentence. Stored messages contain the texts below, so these stay as they are.
 
 use super::{Part, flags};
 use crate::RequestOption;
@@ -59,7 +59,7 @@ fn parts_of_passage<'a>(passage: &'a str, author: Author, resources: Option<Reso
     let mut is_start_of_word = true;
     for (position, letter) in passage.char_indices() {
         let rest = &passage[position..];
-        let word = if is_start_of_word && author == Author::Ebb { first_word(rest) } else { "" };
+        let word = if is_start_of_word { first_word(rest) } else { "" };
         is_start_of_word = letter == ' ' || is_start_of_word && PUNCTUATION.contains(&letter);
         if position < done {
             continue;

@@ -16,7 +16,7 @@ use ebb_engine::marks::holder::Gone;
 use ebb_engine::stack_order::advice::{Asked, doubts_among, in_order, with_answers, with_doubts};
 use ebb_engine::stored::record::Remains;
 use ebb_model::cause::refusal::{Choice, UsedBy, User};
-use ebb_model::{Detail, Result, Run, RunError, RunResult, text};
+use ebb_model::{ErrorDetail, Result, Run, RunError, RunResult};
 use ebb_store::{at_once, regions_of};
 
 use crate::neighbours::Neighbourhood;
@@ -46,7 +46,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 /// Tries the advice of the `refusal`, and returns it without the advice that would be refused in its turn.
 pub(crate) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let cycle::Advised { mut refusal, is_used_from_outside } = cycle::advise(at, refusal).await;
-    if let Detail::UsedBy(used_by) = &mut refusal.detail {
+    if let ErrorDetail::UsedBy(used_by) = &mut refusal.detail {
         for member in &mut used_by.together {
             member.is_in_one_region = is_in_one_region(at, &at.run.prefix, &member.stack).await;
         }

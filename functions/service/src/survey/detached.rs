@@ -12,7 +12,7 @@ use ebb_engine::{Guardrails, Node, RunRecord, Status};
 use ebb_model::cause::refusal::Choice;
 use ebb_model::cdkd::history::PastRun;
 use ebb_model::id::nesting;
-use ebb_model::{Detail, Instant, Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
+use ebb_model::{ErrorDetail, Instant, Refusal, RequestOption, Result, Run, StackKey, StateDoc, text};
 use ebb_store::cdkd::stack_history::Events;
 use ebb_store::cdkd::state_file::StateFile;
 use ebb_store::marks::retained::{ListedMarks, Unwritten};
@@ -34,12 +34,12 @@ pub(super) async fn check(at: Neighbourhood<'_>, guardrails: &Guardrails, earlie
     let as_nested = Run { stack: earlier.stack.clone(), ..run.clone() };
     if let Err(mut refusal) = leftovers::check_stack(bucket, clock, &as_nested, guardrails).await {
         // The refusal names the kept parent. A release of the run's own stack would do nothing.
-        if refusal.is(Refusal::Kept) && refusal.detail != Detail::MisnamedKeep {
+        if refusal.is(Refusal::Kept) && refusal.detail != ErrorDetail::MisnamedKeep {
             let object = earlier.sibling(nesting::root_of(&earlier.stack)).kept();
             for words in refusal.gist.iter_mut().chain([&mut refusal.message]) {
                 words.push_str(&text::display(&format!(". {}", where_keep_is(&object))));
             }
-            refusal.detail = Detail::MisnamedKeep;
+            refusal.detail = ErrorDetail::MisnamedKeep;
         }
         return Err(refusal);
     }

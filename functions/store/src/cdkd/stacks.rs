@@ -11,7 +11,7 @@ use ebb_model::id::nesting;
 use ebb_model::message::Part;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{
-    Bucket, BucketError, Detail, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region,
+    Bucket, BucketError, ErrorDetail, ListedObject, RequestOption, Run, RunError, RunResult, StackKey, StackRef, is_region,
     is_stack_name, text,
 };
 
@@ -60,7 +60,7 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
 pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     let folder = format!("{}/", run.prefix);
     let (keys, deletion) = tokio::join!(keys_under(bucket, &folder), last_deletion(bucket, run));
-    let detail = if deletion.is_some() { Detail::WasDeleted } else { Detail::None };
+    let detail = if deletion.is_some() { ErrorDetail::WasDeleted } else { ErrorDetail::None };
     let hint = match deletion {
         // The name was right, so every other stack is somebody else's.
         Some(deletion) => format!(". {deletion}. With ifExists, it is no error if no region has the stack"),
