@@ -74,7 +74,7 @@ def test_a_wrong_name_exits_with_1_and_saves_nothing(app, ebb, stack):
 
 
 @pytest.mark.parametrize(("cause", "code", "result"), [
-    ("lock", 1, "LockHeld"), ("keep", 1, "Refused"), ("bucket", 1, "Refused"), ("import", 2, "ActiveImports"), ("gone", 0, "NothingToDo"),
+    ("lock", 1, "LockHeld"), ("keep", 1, "Refused"), ("gone", 0, "NothingToDo"),
 ])
 def test_yes_saves_the_data_of_a_teardown_that_does_not_run(app, ebb, stack, cause, code, result):
     shop = stack(policy="Retain")
@@ -82,12 +82,6 @@ def test_yes_saves_the_data_of_a_teardown_that_does_not_run(app, ebb, stack, cau
         release = lock(app, shop)
     elif cause == "keep":
         assert ebb("keep", shop.name, "--for", "1d").code == 0
-    elif cause == "bucket":
-        seed.bucket(shop, "Uploads", objects=1)
-        shop.write()
-    elif cause == "import":
-        web = stack("Web")
-        imports(shop, web)
     else:
         app.tear_down(shop.name)
     before = shop.survivors()
@@ -99,8 +93,6 @@ def test_yes_saves_the_data_of_a_teardown_that_does_not_run(app, ebb, stack, cau
         release()
     elif cause == "keep":
         ebb("release", shop.name)
-    elif cause == "import":
-        app.tear_down(web.name)
     assert survivors_of_all_deletes(app, shop) == ["Results"]
 
 

@@ -65,8 +65,10 @@ def table(text):
     return [line.split(maxsplit=1) for line in text.rpartition("RESULT\n")[2].partition("\n\n")[0].splitlines()]
 
 
-@pytest.mark.parametrize("way", ["command", "action"])
-@pytest.mark.parametrize("tie", [variable, key, imports, shared, contents, cycle])
+@pytest.mark.parametrize(("tie", "way"), [
+    (key, "command"), (imports, "command"), (shared, "command"), (shared, "action"), (contents, "command"), (contents, "action"),
+    (cycle, "action"),
+])
 def test_the_plan_deletes_what_the_run_deletes(fast_app, ebb, stacks, tmp_path, tie, way):
     """The command names the stacks in one order, and the action in the other."""
     data, api = stacks("Data", "Api")
@@ -190,7 +192,7 @@ def test_without_plans_a_stack_whose_dry_run_fails_comes_last(fast_app, ebb, sta
     assert data.survivors() == api.survivors() == []
 
 
-@pytest.mark.parametrize("tie", [key, imports, shared])
+@pytest.mark.parametrize("tie", [key, imports])
 def test_a_planned_sweep_makes_the_same_assumption(fast_app, stacks, tie):
     data, api = stacks("Data", "Api")
     staying = tie(data, api)

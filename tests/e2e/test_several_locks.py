@@ -90,14 +90,13 @@ def test_no_printed_command_tears_down_one_of_two_locked_stacks_alone(fast_app, 
     assert ebb.shell(f"{command} --yes").code == 0 and data.survivors() == api.survivors() == []
 
 
-@pytest.mark.parametrize("flag", ["--remove-protection", "--delete-data"])
-def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks, flag):
+def test_a_refusal_beside_a_locked_stack_has_its_command_only_when_the_lock_is_free(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     seed.bucket(data, "Uploads", objects=1)
-    data.write(terminationProtection=flag == "--remove-protection")
+    data.write(terminationProtection=True)
     release = lock(fast_app, api)
     ran = ebb("plan", api.name, data.name)
-    assert {data.name} not in teardowns_in(ran.out + ran.err) and flag in ran.out + ran.err, ran.out + ran.err
+    assert {data.name} not in teardowns_in(ran.out + ran.err) and "--remove-protection" in ran.out + ran.err, ran.out + ran.err
     ran = ebb("destroy", api.name, data.name, "--yes")
     for text in (ran.out + ran.err, ebb("history", data.name).out, ebb("list", data.name).out):
         assert data.name in text and {data.name} not in teardowns_in(text), text

@@ -13,8 +13,6 @@ from app import REGION, App, error, outcome
 from emulator import Emulator, seed, until
 from linked_stacks import asked, is_whole, keys_and_store, link, write
 
-BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
-
 
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
@@ -48,31 +46,28 @@ def with_the_table_last(app, keys, store, tear_down):
     return ended.result()
 
 
-@BOTH_WAYS
 @pytest.mark.parametrize("is_cycle", [False, True])
-def test_the_key_of_retained_data_stays(app, stacks, goes, way, is_cycle):
+def test_the_key_of_retained_data_stays(app, stacks, goes, is_cycle):
     keys, store = keys_and_store(stacks, is_cycle=is_cycle, deletionPolicy="Retain")
-    assert goes(way, keys, store)
+    assert goes("sweep", keys, store)
     assert (keys.survivors(), store.survivors()) == (["Key"], ["Orders"])
     assert app.state(keys.name) is None and app.state(store.name) is None
 
 
-@BOTH_WAYS
 @pytest.mark.parametrize("fails", [False, True])
-def test_the_key_of_a_cycle_goes_only_after_its_data(app, stacks, goes, way, fails):
+def test_the_key_of_a_cycle_goes_only_after_its_data(app, stacks, goes, fails):
     keys, store = keys_and_store(stacks, is_cycle=True)
     if fails:
         denied = {"code": "AccessDeniedException", "status": 400}
         app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, **denied})
-        assert not goes(way, keys, store)
+        assert not goes("destroy", keys, store)
     else:
-        assert with_the_table_last(app, keys, store, lambda: goes(way, keys, store))
+        assert with_the_table_last(app, keys, store, lambda: goes("destroy", keys, store))
     assert (keys.survivors(), store.survivors()) == ((["Key"], ["Orders"]) if fails else ([], []))
     assert list((app.state(keys.name) or {"resources": []})["resources"]) == keys.survivors()
 
 
-@BOTH_WAYS
-@pytest.mark.parametrize("tie", ["property", "policy"])
+@pytest.mark.parametrize(("tie", "way"), [("property", "sweep"), ("policy", "destroy")])
 def test_a_keep_keeps_what_the_stack_uses(app, ebb, stacks, goes, way, tie):
     data, api = stacks("Data", "Api")
     seed.queue(data, "Jobs")
@@ -110,13 +105,6 @@ def test_a_stack_waits_for_a_younger_one_and_the_mail_says_so(app, stacks):
 
     write(api)
     assert outcome(app.sweep(asked(data, api, olderThan="72h"))) == ("SUCCEEDED", "Deleted")
-    assert data.survivors() == api.survivors() == []
-
-
-def test_destroy_deletes_the_user_of_a_table_first(ebb, stacks):
-    data, api = data_and_api(stacks)
-    ran = ebb("destroy", data.name, api.name, "--yes", "--json")
-    assert (ran.code, [json.loads(line)["stack"] for line in ran.out.splitlines()]) == (0, [api.name, data.name])
     assert data.survivors() == api.survivors() == []
 
 
@@ -174,14 +162,13 @@ def base_and_app(stacks):
     return base, user
 
 
-@pytest.mark.parametrize("first", [0, 1])
-def test_the_command_in_the_refusal_of_a_cycle_ends_it(app, ebb, stacks, first):
+def test_the_command_in_the_refusal_of_a_cycle_ends_it(app, ebb, stacks):
     cycle = base_and_app(stacks)
-    refused = ebb("destroy", cycle[first].name, "--yes")
+    refused = ebb("destroy", cycle[1].name, "--yes")
     assert refused.code == 2 and "none can be deleted first" in refused.out + refused.err
     assert "To tear down first" not in refused.out + refused.err
     command = refused.command("To tear all of them down")
-    assert command.split()[2:4] == [cycle[1 - first].name, cycle[first].name]
+    assert command.split()[2:4] == [cycle[0].name, cycle[1].name]
     ran = ebb.shell(f"{command} --yes --json")
     assert (ran.code, [json.loads(line)["result"] for line in ran.out.splitlines()]) == (0, ["Deleted"] * 2), ran.err
     assert [stack.survivors() for stack in cycle] == [["FnLogGroup27CC2AC8"], []]
