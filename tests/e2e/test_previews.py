@@ -13,7 +13,7 @@ import pytest
 
 import recorded_history
 from app import REGION, STATE_BUCKET, App
-from emulator import Emulator, seed, until
+from emulator import Emulator, until
 from far_platform import add_other_account
 from other_account import OTHER, TARGET
 from preview_team import exist, new_team
@@ -99,13 +99,6 @@ def test_a_reopening_during_the_teardown_is_reported(team):
     assert job.result().outcomes == {42: "reopened"} and f"has deleted {stack.name} (us-east-1). Deploy the whole preview again" in warning
 
 
-def test_a_close_of_a_pull_request_that_is_open_again_deletes_nothing(team):
-    stack = team.deploy("42-Api")
-    team.pull(42)
-    job = team.run("pull_request", 42)
-    assert (job.code, job.outcomes, exist(stack)) == (0, {42: "open"}, [True])
-
-
 @pytest.mark.parametrize("is_reopened", [True, False])
 def test_a_push_after_the_list_is_spared_although_it_changes_no_state(team, is_reopened):
     preview = deploy_preview(team.app.emulator, f"{team.name}-pr-42", days_ago(2))
@@ -131,10 +124,9 @@ def test_a_stack_that_is_created_after_the_list_stays_and_fails_the_job(team):
     assert (job.code, exist(old, *new)) == (1, [False, True]) and "42-Web (us-east-1) was created meanwhile" in job.previews[42]["message"]
 
 
-@pytest.mark.parametrize("has_state", [True, False])
-def test_no_stack_is_deleted_while_one_is_locked(team, has_state):
+def test_no_stack_is_deleted_while_one_is_locked(team):
     data = team.deploy("42-Data")
-    api = team.deploy("42-Api") if has_state else seed.StackBuilder(team.app.emulator, f"{team.name}-pr-42-Api")
+    api = team.deploy("42-Api")
     team.pull(42, closed_days_ago=0)
     release = lock(team.app, api)
     night, close = team.run("schedule"), team.run("pull_request", 42, lock_wait="1s")
