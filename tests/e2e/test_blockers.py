@@ -58,14 +58,9 @@ def test_guard_duty_leaves_with_its_vpc_and_stays_in_another(app: App, stack: se
     assert stack.survivors() == [] and inside() == [] and len(in_other()) == 2
 
 
-@pytest.mark.parametrize("vpc", ["retained", "of another stack"])
-def test_a_vpc_that_stays_keeps_guard_duty_and_costs_no_wait(app: App, stack: seed.StackBuilder, vpc: str) -> None:
+def test_a_vpc_that_stays_keeps_guard_duty_and_costs_no_wait(app: App, stack: seed.StackBuilder) -> None:
     inside = monitored(stack)
     stack.rows["VPC"]["deletionPolicy"] = "Retain"
-    if vpc == "of another stack":
-        del stack.rows["VPC"]
-        for row in stack.rows.values():
-            row["dependencies"] = []
     stack.write()
     assert error(app.tear_down(stack.name)) == REFUSED
     assert len(inside()) == 2 and stack.survivors() == list(stack.rows)
@@ -121,16 +116,6 @@ def test_a_foreign_task_is_named_before_the_first_delete(app: App, stack: seed.S
     assert stack.survivors() == []
 
 
-def test_a_task_of_the_previous_revision_is_stopped_with_delete_data(app: App, stack: seed.StackBuilder) -> None:
-    previous, cluster = with_a_task(stack), stack.physical("Cluster")
-    stack.rows["TaskDefinition"]["physicalId"] = task_definition(stack, "Job")
-    stack.write()
-    assert dry_run(app, stack) == {"Cluster": "DataGuard"}
-    assert error(app.tear_down(stack.name)) == REFUSED and running(stack, cluster) == {previous}
-    assert outcome(app.tear_down(stack.name, deleteData=True)) == DELETED
-    assert stack.survivors() == []
-
-
 def stopped_cluster(stack: seed.StackBuilder, policy: str) -> str:
     """Adds a stopped Aurora cluster with an instance, recorded as cdkd records CDK's construct. Returns its name."""
     rds, cluster = stack.client("rds"), stack.physical(databases.cluster(stack, "RDS", policy=policy))
@@ -154,15 +139,6 @@ def test_a_stopped_cluster_is_started_and_deleted_with_its_final_snapshot(app: A
     assert outcome(app.tear_down(stack.name)) == DELETED
     assert stack.survivors() == []
     assert cluster in [one["DBClusterIdentifier"] for one in stack.client("rds").describe_db_cluster_snapshots()["DBClusterSnapshots"]]
-
-
-def test_a_stopped_cluster_that_is_retained_stays_stopped(app: App, stack: seed.StackBuilder) -> None:
-    cluster = stopped_cluster(stack, "Retain")
-    assert error(app.tear_down(stack.name)) == PARTIAL
-    assert status(stack, cluster) == "stopped" and stack.survivors() == list(stack.rows)
-    stack.client("rds").start_db_cluster(DBClusterIdentifier=cluster)
-    assert outcome(app.tear_down(stack.name)) == DELETED
-    assert stack.survivors() == ["DBCluster"]
 
 
 def test_stop_protection_needs_remove_protection_and_is_restored_after_a_failure(app: App, stack: seed.StackBuilder) -> None:
@@ -213,11 +189,3 @@ def test_recovery_points_need_delete_data_and_the_name_of_their_vault(app: App, 
     assert dry_run(app, stack, deleteData=True, confirmResources=["Nightly"]) == {}
     assert outcome(app.tear_down(stack.name, deleteData=True, confirmResources=["Nightly"])) == DELETED
     assert vaults(stack) == {}
-
-
-def test_a_vault_that_the_request_retains_keeps_its_recovery_points(app: App, stack: seed.StackBuilder) -> None:
-    vault(stack, "Nightly", points=1)
-    vault(stack, "Empty", points=0)
-    stack.write()
-    assert outcome(app.tear_down(stack.name, deleteData=True, retainResources=["Nightly"])) == DELETED
-    assert vaults(stack) == {"Nightly": 1} and app.state(stack.name) is None

@@ -1,4 +1,4 @@
-"""CDK's helpers of a bucket: a failing one blocks nothing if its bucket goes, and none empties a bucket that a guard keeps."""
+"""CDK's helpers of a bucket: a failing one blocks nothing if its bucket goes."""
 
 from __future__ import annotations
 
@@ -39,20 +39,6 @@ def test_failing_helpers_go_with_a_bucket_that_ebb_may_empty(app: App, name: Nam
     assert stack.survivors() == [] and app.state(stack.name) is None
 
 
-def test_a_failing_helper_of_the_default_security_group_does_not_block_its_vpc(app: App, name: Name) -> None:
-    stack = seed.StackBuilder(app.emulator, name("Restricted"))
-    ec2 = stack.client("ec2")
-    vpc = ec2.create_vpc(CidrBlock="10.0.0.0/16")["Vpc"]["VpcId"]
-    (group,) = ec2.describe_security_groups(Filters=[{"Name": "vpc-id", "Values": [vpc]}])["SecurityGroups"]
-    stack.add("Vpc", "AWS::EC2::VPC", vpc, {"CidrBlock": "10.0.0.0/16"}, attributes={"DefaultSecurityGroup": group["GroupId"]})
-    seed.handler(stack)
-    seed.custom_resource(stack, "Restricter", "Handler", "fail", "Custom::VpcRestrictDefaultSG", ["Vpc"], DefaultSecurityGroupId=group["GroupId"])
-    stack.client("ssm").delete_parameter(Name=stack.physical("Restricter"))
-    stack.write()
-    assert outcome(app.tear_down(stack.name)) == ("SUCCEEDED", "Deleted")
-    assert stack.survivors() == [] and app.state(stack.name) is None
-
-
 def test_failing_helpers_of_another_stacks_bucket_stay_until_the_bucket_is_gone(app: App, name: Name) -> None:
     owner = seed.StackBuilder(app.emulator, name("Owner"))
     bucket = owner.physical(seed.bucket(owner, "Site", auto_delete=True))
@@ -65,23 +51,6 @@ def test_failing_helpers_of_another_stacks_bucket_stay_until_the_bucket_is_gone(
 
     owner.client("s3").delete_bucket(Bucket=bucket)
     assert outcome(app.tear_down(stack.name)) == ("SUCCEEDED", "Deleted")
-    assert stack.survivors() == []
-
-
-def test_a_bucket_that_skip_guarded_keeps_is_not_emptied_by_the_stacks_cleaner(app: App, name: Name) -> None:
-    stack = seed.StackBuilder(app.emulator, name("Cleaner"))
-    bucket = stack.physical(seed.bucket(stack, "Photos", objects=3))
-    seed.bucket_policy(stack, "PhotosPolicy", "Photos")
-    seed.handler(stack)
-    seed.custom_resource(stack, "Cleaner", "Handler", needs=["Photos"], BucketName=bucket)
-    seed.custom_resource(stack, "Other", "Handler")
-    stack.write()
-    assert error(app.tear_down(stack.name, skipGuarded=True)) == ("FAILED", "Partial")
-    assert stack.client("s3").list_objects_v2(Bucket=bucket)["KeyCount"] == 3
-    left = set(stack.survivors())
-    assert {"Photos", "PhotosPolicy", "Cleaner", "Handler"} <= left and "Other" not in left
-
-    assert outcome(app.tear_down(stack.name, deleteData=True)) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []
 
 

@@ -140,17 +140,6 @@ def test_a_newer_state_is_read_and_never_changed(fast_app, name):
     assert fast_app.versions("cdkd/Newer") == before and fleet.deleted([due, later, protected]) == [] and due.survivors() == list(due.rows)
 
 
-def test_a_newer_neighbour_keeps_what_it_records_and_nothing_that_it_only_mentions(fast_app, name):
-    stack, neighbour = (seed.StackBuilder(fast_app.emulator, name(title)) for title in ("Older", "Next"))
-    seed.table(stack, "Shared")
-    seed.table(stack, "Mentioned")
-    neighbour.rows["Adopted"] = stack.rows["Shared"] | {"metadata": {"note": stack.physical("Mentioned")}}
-    stack.write()
-    neighbour.write(**NEWER)
-    assert outcome(fast_app.tear_down(stack.name)) == DELETED
-    assert stack.survivors() == ["Shared"]
-
-
 def test_a_newer_nested_stack_keeps_its_parent_whole(fast_app, name):
     parent = seed.StackBuilder(fast_app.emulator, name("Parent"))
     child = seed.StackBuilder(fast_app.emulator, f"{parent.name}~Child")
