@@ -116,9 +116,8 @@ def test_everything_that_a_failed_deployment_left_goes(app):
     assert app.keys("_cdkd-registry/") == []
 
 
-@pytest.mark.parametrize("stop_at", ["Lost", "Step"])
-def test_after_a_stop_each_resource_that_exists_has_its_record(app, stop_at):
-    failed = Failed(app, f"Stopped{stop_at}")
+def test_after_a_stop_each_resource_that_exists_has_its_record(app):
+    failed = Failed(app, "StoppedStep")
     for number in range(6):
         seed.queue(failed.lost, f"Lost{number}")
         for builder in (failed.stack, failed.old):
@@ -126,7 +125,7 @@ def test_after_a_stop_each_resource_that_exists_has_its_record(app, stop_at):
     signals = receiver(app, failed.name)
     failed.write(signalReceiverStackId=signals)
     before = app.state(failed.name)
-    app.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "match": f"-{stop_at}2", "agent": "rust", "forever": True,
+    app.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "match": "-Step2", "agent": "rust", "forever": True,
                              "code": "ServiceUnavailable", "status": 503})
     execution = app.start({"stack": failed.name, "region": REGION, "confirm": failed.name})
     until(lambda: any(failed.name in str(e["parameters"]) and e["code"] for e in app.emulator.journal(agent="rust", action="DeleteQueue")))

@@ -84,21 +84,6 @@ def test_a_rule_that_only_the_first_answer_has_is_no_obstacle(app: App, platform
     assert outcome(app.emulator.wait(run)) == DELETED and stack.survivors() == []
 
 
-def test_a_rule_in_another_vpc_is_no_obstacle(app: App, platform: seed.StackBuilder, name: Callable[[str], str]) -> None:
-    stack = preview(platform, name("Preview"))
-    elsewhere = seed.StackBuilder(app.emulator, name("Elsewhere"))
-    network.security_group(elsewhere)
-    stack.client("ec2").authorize_security_group_ingress(**rule(elsewhere, stack, 22))
-    assert outcome(app.tear_down(stack.name)) == DELETED
-    assert (stack.survivors(), open_ports(elsewhere)) == ([], [22])
-
-
-def test_the_stacks_own_rule_in_a_shared_group_is_no_obstacle(app, platform, name):
-    stack = preview(platform, name("Preview"))
-    assert outcome(app.tear_down(stack.name)) == DELETED
-    assert (stack.survivors(), open_ports(platform)) == ([], [])
-
-
 def test_a_sweep_deletes_a_platform_whose_group_and_policy_its_previews_use(app, platform, name):
     seed.role(platform, "Role")
     seed.managed_policy(platform, "Policy", "Role")

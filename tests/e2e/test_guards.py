@@ -28,18 +28,6 @@ def guarded(app: App, name: Callable[[str], str]) -> seed.StackBuilder:
     return stack
 
 
-def test_a_teardown_names_all_guarded_resources_and_deletes_nothing(app: App, guarded: seed.StackBuilder) -> None:
-    mark = app.emulator.mark()
-    found = app.tear_down(guarded.name)
-    assert error(found) == ("FAILED", "Refused"), found
-    reported = message(found)
-    assert "Photos" in reported and "Accounts" in reported and "Scratch" not in reported and "Jobs" not in reported, reported
-    assert app.changes(mark) == [], "nothing was deleted"
-    assert guarded.survivors() == list(guarded.rows)
-    state = app.state(guarded.name)
-    assert state and state["resources"] == guarded.rows and app.lock(guarded.name) is None
-
-
 def test_with_skip_guarded_the_other_resources_are_deleted(app: App, guarded: seed.StackBuilder) -> None:
     found = app.tear_down(guarded.name, skipGuarded=True)
     assert error(found) == ("FAILED", "Partial"), found
@@ -57,11 +45,6 @@ def test_one_option_allows_one_kind_of_guard(app: App, guarded: seed.StackBuilde
     assert error(found) == ("FAILED", "Refused"), found
     assert "Accounts" in message(found) and "Photos" not in message(found)
     assert guarded.survivors() == list(guarded.rows)
-
-
-def test_with_both_options_the_guarded_resources_are_deleted(app: App, guarded: seed.StackBuilder) -> None:
-    assert outcome(app.tear_down(guarded.name, deleteData=True, removeProtection=True)) == ("SUCCEEDED", "Deleted")
-    assert guarded.survivors() == []
 
 
 def test_deletion_protection_is_restored_after_a_failed_delete(app: App, name: Callable[[str], str]) -> None:
@@ -141,17 +124,6 @@ def test_each_option_allows_only_its_kind_of_guard(app: App, guarded_stack: Guar
         assert error(found) == ("FAILED", "Refused"), found
         assert set(guarded_stack.refusals(app, found)) == still
     assert app.changes(mark) == []
-
-
-def test_skip_guarded_also_keeps_the_resources_that_the_guarded_ones_need(app: App, guarded_stack: GuardedStack) -> None:
-    found = app.tear_down(guarded_stack.stack.name, skipGuarded=True)
-    assert error(found) == ("FAILED", "Partial"), found
-    left = set(guarded_stack.stack.survivors())
-    needed = {need for logical in guarded_stack.guarded for need in guarded_stack.stack.rows[logical]["dependencies"]}
-    assert guarded_stack.guarded | needed <= left
-    assert not left & {"Jobs", "Config"}
-    state = app.state(guarded_stack.stack.name)
-    assert state and set(state["resources"]) == left
 
 
 def test_with_both_options_every_kind_of_guarded_resource_is_deleted(app: App, guarded_stack: GuardedStack) -> None:

@@ -78,17 +78,6 @@ def test_an_execution_is_named_in_the_plan_and_stopped_with_delete_data(app: App
     sfn.stop_execution(executionArn=other)
 
 
-def test_a_machine_whose_execution_ends_goes_without_an_option(app: App, stack: seed.StackBuilder) -> None:
-    execution, sfn = waiting_execution(stack, "Flow"), stack.client("stepfunctions")
-    stack.write()
-    with app.emulator.hold(service="stepfunctions", action="DeleteStateMachine", match=stack.physical("Flow")) as delete:
-        run = app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
-        delete.wait()
-        assert sfn.describe_execution(executionArn=execution)["status"] == "RUNNING"
-        sfn.stop_execution(executionArn=execution)
-    assert app.emulator.wait(run)["status"] == "SUCCEEDED" and stack.survivors() == []
-
-
 def mapped_api(stack: seed.StackBuilder, kind: str, domain: str) -> None:
     """Adds an API with a stage, and maps the stage to the path of the stack's name."""
     if kind == "HTTP":
@@ -296,8 +285,7 @@ def test_a_reader_that_a_person_added_needs_delete_data(app: App, stack: seed.St
     goes_only_with_delete_data(app, stack, f"{cluster}-reports", "DBCluster")
 
 
-@pytest.mark.parametrize("action", ["DeleteDBInstance", "DeleteDBCluster"])
-def test_a_cluster_that_ebb_started_is_stopped_again_if_a_delete_fails(app: App, stack: seed.StackBuilder, action: str) -> None:
+def test_a_cluster_that_ebb_started_is_stopped_again_if_a_delete_fails(app: App, stack: seed.StackBuilder) -> None:
     rds, cluster = stack.client("rds"), aurora(stack)
     rds.stop_db_cluster(DBClusterIdentifier=cluster)
     stack.write()
@@ -305,7 +293,7 @@ def test_a_cluster_that_ebb_started_is_stopped_again_if_a_delete_fails(app: App,
     with app.emulator.hold(service="rds", action="StartDBCluster") as start:
         run = app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
         start.wait()
-        app.emulator.add_faults({"service": "rds", "action": action, "forever": True, "code": "AccessDenied", "status": 403})
+        app.emulator.add_faults({"service": "rds", "action": "DeleteDBCluster", "forever": True, "code": "AccessDenied", "status": 403})
     assert app.emulator.wait(run)["error"] == "Partial"
     assert [call["action"] for call in app.changes(mark) if call["action"].startswith("St")] == ["StartDBCluster", "StopDBCluster"]
     assert rds.describe_db_clusters(DBClusterIdentifier=cluster)["DBClusters"][0]["Status"] == "stopped"

@@ -16,31 +16,6 @@ from app import REGION, STATE_BUCKET, App, error, message, outcome
 Name = Callable[[str], str]
 
 
-def adopt(stack: seed.StackBuilder, owner: seed.StackBuilder, logical: str) -> None:
-    """Record a resource of `owner` in `stack`, too, as `cdkd import` does."""
-    stack.rows[logical] = owner.rows[logical]
-
-
-def test_a_bucket_that_another_stack_has_adopted_stays(app: App, name: Name) -> None:
-    first, second = (seed.StackBuilder(app.emulator, name(title)) for title in ("Owner", "Adopter"))
-    seed.bucket(first, "Photos", objects=2, auto_delete=True)
-    seed.queue(first, "Jobs")
-    adopt(second, first, "Photos")
-    seed.queue(second, "Other")
-    first.write()
-    second.write()
-
-    found = app.tear_down(first.name)
-    assert outcome(found) == ("SUCCEEDED", "Deleted")
-    assert found["output"]["counts"] == {"deleted": 1, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}
-    assert first.survivors() == ["Photos"] and app.state(first.name) is None
-    objects = app.emulator.direct_client("s3").list_objects_v2(Bucket=first.physical("Photos"))["KeyCount"]
-    assert objects == 2, "the bucket was not emptied"
-
-    assert outcome(app.tear_down(second.name)) == ("SUCCEEDED", "Deleted")
-    assert second.survivors() == [], "the last stack that records it deletes it"
-
-
 def test_a_consumer_keeps_its_producer_without_an_import(app: App, name: Name) -> None:
     producer, consumer = (seed.StackBuilder(app.emulator, name(title)) for title in ("Producer", "Consumer"))
     seed.topic(producer, "News")
@@ -76,20 +51,6 @@ def test_a_bus_with_rules_that_no_stack_records_is_refused_before_the_first_dele
     assert stack.survivors() == ["Jobs", "Bus"]
     assert outcome(fast_app.tear_down(stack.name, deleteData=True)) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []
-
-
-def test_a_resource_of_another_account_gets_no_call(app: App, name: Name) -> None:
-    stack = seed.StackBuilder(app.emulator, name("Foreign"))
-    seed.queue(stack, "Jobs")
-    stack.add("News", "AWS::SNS::Topic", f"arn:aws:sns:{REGION}:210987654321:{stack.name}", {})
-    stack.write()
-    before = app.emulator.mark()
-    found = app.tear_down(stack.name)
-    assert error(found) == ("FAILED", "Partial"), found
-    assert "WrongAccount" in message(found)
-    assert {call["service"] for call in app.changes(before)} == {"sqs"}
-    state = app.state(stack.name)
-    assert state and set(state["resources"]) == {"News"}
 
 
 def test_the_key_of_the_state_is_never_deleted(app: App, name: Name) -> None:

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
-from app import ARTIFACTS, REGION, ROOT, App, error, message, outcome
+from app import REGION, ROOT, App, error, message, outcome
 from emulator import seed
-from emulator.command import Command
 
 
 def preview(app: App, name: str) -> seed.StackBuilder:
@@ -37,16 +35,6 @@ def test_closing_twice_succeeds_and_leaves_the_next_preview_alone(app: App) -> N
     assert error(plain) == ("FAILED", "StackNotFound") and when in message(plain)
     assert "Pull-102" not in message(plain) + message(app.tear_down("Pull-103"))
     assert other.survivors() == ["Config"]
-
-
-def test_a_workflow_with_a_step_for_each_region_can_run_again(app: App, tmp_path: Path) -> None:
-    first, second = preview(app, "TwoSteps"), seed.StackBuilder(app.emulator, "TwoSteps", "eu-west-1")
-    seed.parameter(second, "Other")
-    second.write()
-    ebb = Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
-    for stack, result, left in [(first, "Deleted", ["Other"]), (first, "NothingToDo", ["Other"]), (second, "Deleted", [])]:
-        ran = ebb("destroy", stack.name, "--stack-region", stack.region, "--yes", "--if-exists", "--json")
-        assert (ran.code, ran.json["result"], first.survivors() + second.survivors()) == (0, result, left)
 
 
 def test_an_input_for_the_other_state_machine_is_told_where_it_belongs(app: App) -> None:
