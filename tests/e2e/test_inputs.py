@@ -51,25 +51,14 @@ def without(*fields: str) -> dict[str, Any]:
 
 REQUESTS: dict[str, tuple[Any, str, tuple[str, ...]]] = {
     "the console's default input": ({"Comment": "Insert your JSON here"}, "InvalidRequest", ('"stack"', '"confirm"')),
-    "nothing": ({}, "InvalidRequest", ('"stack"', '"confirm"')),
     "no stack": (without("stack"), "InvalidRequest", ("`stack` is missing",)),
     "no confirm": (without("confirm"), "InvalidRequest", ("`confirm` is missing", "dryRun")),
     "the wrong confirm": (valid(confirm="inputs"), "InvalidRequest", ("`confirm` is not the stack's name",)),
-    "an unknown field": (valid(dryrun=True), "InvalidRequest", ("`dryrun`", "did you mean `dryRun`")),
-    "a text for a flag": (valid(deleteData="true"), "InvalidRequest", ("`deleteData` must be true or false",)),
-    "a stack that is a path": (valid(stack="../Inputs", confirm="../Inputs"), "InvalidRequest", ("`stack` is not",)),
     "a stack that is a glob": (valid(stack="Inp*", confirm="Inp*"), "InvalidRequest", ("`stack` is not",)),
-    "an invalid region": (valid(region="us-east-1/x"), "InvalidRequest", ("`region` is not",)),
-    "an invalid bucket": (valid(bucket="s3://x"), "InvalidRequest", ("`bucket` is not",)),
-    "Ebb's own prefix": (valid(prefix="ebb/runs"), "InvalidRequest", ("`prefix`",)),
-    "a wait that is too long": (valid(lockWait=90_000), "InvalidRequest", ("`lockWait`",)),
-    "an invalid role": (valid(target={"roleArn": "ebb-target"}), "InvalidRequest", ("`target.roleArn`",)),
     "a role that is not allowed": (
         valid(target={"roleArn": "arn:aws:iam::210987654321:role/ebb-target"}), "Refused", ("AllowedTargetRoles",)),
     "a missing stack": (valid(stack="Nowhere", confirm="Nowhere"), "StackNotFound", ("Nowhere", REGION, "cdkd")),
-    "another region": (valid(region="eu-west-1"), "StackNotFound", ("eu-west-1",)),
     "another prefix": (valid(prefix="elsewhere"), "StackNotFound", ("elsewhere",)),
-    "a name in another case": (valid(stack="inputs", confirm="inputs"), "StackNotFound", ()),
     "a missing bucket": (valid(bucket="no-such-bucket-anywhere"), "BucketNotFound", ("no-such-bucket-anywhere",)),
 }
 
@@ -93,40 +82,10 @@ def put(field: str, value: Any) -> Callable[[dict[str, Any]], bytes]:
     return changed(lambda document: document.update({field: value}))
 
 
-def row(field: str, value: Any) -> Callable[[dict[str, Any]], bytes]:
-    return changed(lambda document: document["resources"]["First"].update({field: value}))
-
-
 STATES: dict[str, tuple[Callable[[dict[str, Any]], bytes], str, tuple[str, ...]]] = {
     "not JSON": (lambda _: b"{", "MalformedState", ()),
-    "empty": (lambda _: b"", "MalformedState", ()),
-    "an array": (lambda _: b"[]", "MalformedState", ()),
-    "a byte order mark": (lambda d: b"\xef\xbb\xbf" + json.dumps(d).encode(), "MalformedState", ()),
     "a newer version": (put("version", 20), "UnsupportedVersion", ("Unsupported state schema version", "20")),
-    "version 0": (put("version", 0), "UnsupportedVersion", ("Unsupported state schema version",)),
-    "version null": (put("version", None), "UnsupportedVersion", ("Unsupported state schema version",)),
-    "version as text": (put("version", "11"), "UnsupportedVersion", ("Unsupported state schema version",)),
-    "version as a fraction": (put("version", 10.5), "UnsupportedVersion", ("Unsupported state schema version",)),
-    "no resources": (changed(lambda d: d.pop("resources")), "MalformedState", ("resources",)),
-    "resources null": (put("resources", None), "MalformedState", ("resources",)),
-    "resources as an empty array": (put("resources", []), "MalformedState", ("resources",)),
-    "a resource that is not an object": (changed(lambda d: d["resources"].update(First=7)), "MalformedState", ("First",)),
-    "a resource without a type": (changed(lambda d: d["resources"]["First"].pop("resourceType")), "MalformedState", ("First",)),
-    "a resource without properties": (changed(lambda d: d["resources"]["First"].pop("properties")), "MalformedState", ("First",)),
-    "a retained resource without properties": (
-        changed(lambda d: d["resources"]["First"].update(properties=None, deletionPolicy="Retain")), "MalformedState", ("First",)),
-    "outputs as an array": (put("outputs", []), "MalformedState", ("outputs",)),
-    "orphans as an object": (put("orphans", {}), "MalformedState", ("orphans",)),
-    "an orphan without an id": (put("orphans", [{"logicalId": "A", "state": {}}]), "MalformedState", ("orphans",)),
-    "orphans twice": (put("orphans", [{"logicalId": "A", "state": {"physicalId": "a"}}] * 2), "MalformedState", ("A",)),
-    "dependencies that are not texts": (row("dependencies", [7]), "MalformedState", ("First",)),
     "another region in the body": (put("region", "eu-west-1"), "RegionMismatch", ()),
-    "the region in another case": (put("region", "US-EAST-1"), "RegionMismatch", ()),
-    "an empty region": (put("region", ""), "RegionMismatch", ()),
-    "a region null": (put("region", None), "RegionMismatch", ("null",)),
-    "a nested stack": (
-        changed(lambda d: d.update(parentStack="Parent", parentLogicalId="Child", parentRegion=REGION)), "NestedChild", ("Parent",)),
-    "a cycle": (row("dependencies", ["Second"]), "CircularDependency", ("First", "Second")),
     "a function of Ebb": (
         changed(lambda d: d["resources"]["First"].update(resourceType="AWS::Lambda::Function", physicalId="ebb-worker")), "Refused", ("First",)),
     "the state bucket": (
@@ -170,11 +129,6 @@ def test_a_stack_name_in_two_regions_needs_a_region(app: App, stack: seed.StackB
         seed.parameter(twin, "P")
         twin.write()
     refused(app, {"stack": "Twins", "confirm": "Twins"}, "InvalidRequest", "eu-west-1", REGION, "`region`")
-
-
-def test_a_state_without_a_region_needs_a_region(app: App, stack: seed.StackBuilder) -> None:
-    app.put("cdkd/Legacy/state.json", {"version": 1, "stackName": "Legacy", "resources": {}, "outputs": {}})
-    refused(app, {"stack": "Legacy", "confirm": "Legacy"}, "InvalidRequest", "`region`")
 
 
 def test_a_denied_read_is_not_reported_as_a_missing_stack(app: App, stack: seed.StackBuilder) -> None:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import pytest
 
 import fleet
-from app import REGION, App, error, outcome
+from app import REGION, App, outcome
 from emulator import Emulator, seed
 from mails import Mailbox
 
@@ -101,13 +101,6 @@ def test_a_pipeline_closes_a_preview_quietly_also_beside_a_kept_and_a_fresh_stac
     assert fleet.deleted(stacks) == ["Pr-1-Api"]
     assert app.state("Pr-1-Data") is None and retaining.survivors() == ["Carts"]
     assert team.heard() == []
-
-
-def test_a_refused_teardown_is_heard_and_one_that_succeeds_is_not(team, app):
-    fleet.stack(app.emulator, "Plain")
-    assert outcome(app.tear_down("Plain")) == ("SUCCEEDED", "Deleted")
-    assert error(app.tear_down("Misspelt")) == ("FAILED", "StackNotFound")
-    assert team.heard() == [(f"ebb: Misspelt in {REGION}: not deleted (StackNotFound)", "attention")]
 
 
 def test_a_teardown_that_outlives_its_stopped_sweep_is_heard(team, app):

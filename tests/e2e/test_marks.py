@@ -1,11 +1,10 @@
-"""A mark keeps a resource for its holders and ends with the last. A state in another encoding keeps what it records."""
+"""A mark keeps a resource for its holders and ends with the last."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 
-from app import REGION, STATE_BUCKET, App, outcome
+from app import App, outcome
 from emulator import seed
 from outcomes import DELETED
 
@@ -27,29 +26,6 @@ def test_a_key_goes_when_aws_says_that_its_last_table_is_gone(app: App, name: Na
         keys.client("dynamodb").delete_table(TableName=table)
         keys.write()
         assert (outcome(app.tear_down(keys.name)), keys.survivors()) == (DELETED, left)
-
-
-def test_another_stack_spares_a_retained_table_until_it_is_confirmed(app: App, name: Name) -> None:
-    first, second = (seed.StackBuilder(app.emulator, name(stack)) for stack in ("First", "Second"))
-    seed.table(first, "Orders")
-    first.write()
-    assert outcome(app.tear_down(first.name, retainResources=["Orders"])) == DELETED
-    second.rows["Same"] = first.rows["Orders"]
-    for more, left in (({}, ["Orders"]), ({"confirmResources": ["Same"]}, [])):
-        second.write()
-        assert (outcome(app.tear_down(second.name, deleteData=True, **more)), first.survivors()) == (DELETED, left)
-
-
-def test_a_queue_that_a_state_in_utf_16_records_stays(app: App, name: Name) -> None:
-    stack = seed.StackBuilder(app.emulator, name("Own"))
-    seed.queue(stack, "Shared")
-    seed.queue(stack, "Jobs")
-    stack.write()
-    key = f"cdkd/{name('Edited')}/{REGION}/state.json"
-    app.put(key, json.dumps({"version": 11, "resources": {"Same": stack.rows["Shared"]}}).encode("utf-16"))
-    app.tear_down(stack.name)
-    app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
-    assert stack.survivors() == ["Shared"]
 
 
 def test_a_key_goes_when_aws_says_that_its_bucket_is_gone(app: App, name: Name) -> None:

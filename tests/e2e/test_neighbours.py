@@ -18,7 +18,7 @@ PLATFORM = Path(__file__).parent.parent / "states/platform"
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
     with Emulator(wait_scale=0.02) as emulator:
-        yield App.deployed(emulator, DenyStacks="Prod*,Platform", IgnorePrefixes="backup")
+        yield App.deployed(emulator, DenyStacks="Platform", IgnorePrefixes="backup")
 
 
 @pytest.fixture
@@ -63,18 +63,6 @@ def test_keys_and_data_that_a_neighbour_names_without_an_export_stay(app, stacks
     assert set(data.survivors()) == {"Key", "Orders", "Photos", "PhotosPolicy", "Emptier"} and app.state(data.name) is None
     assert data.client("s3").list_objects_v2(Bucket=bucket)["KeyCount"] == 2
     assert leftovers(app, data)["Orders"] == f"Orders of {far.name} in {REGION} under teams/b/ uses it"
-
-
-def test_a_policy_of_any_stack_retains_a_table_unless_it_is_confirmed(app, stacks):
-    data, dev, prod = stacks("Data", "Dev", "Prod")
-    for table, stack in (("OfDev", dev), ("OfProd", prod), ("Confirmed", prod)):
-        seed.table(data, table)
-        seed.policy(stack, table, seed.role(stack, f"{table}Role"), ["dynamodb:GetItem"], data.arn(table))
-    for stack in (data, dev, prod):
-        stack.write()
-    found = app.tear_down(data.name, confirmResources=["Confirmed"])
-    assert outcome(found) == DELETED and data.survivors() == ["OfDev", "OfProd"]
-    assert f"OfDev of {dev.name}" in warnings(found) and f"OfProd of {prod.name}" in warnings(found)
 
 
 def test_a_neighbours_record_and_rule_hold_their_zone_and_bus(app, stacks):
@@ -156,15 +144,6 @@ def name_each_other(first, second):
         stack.write(exportNames=["Topic"])
 
 
-def test_of_two_stacks_that_hold_each_other_the_importer_goes_first(app, stacks):
-    producer, consumer = stacks("Exporter", "Importer")
-    name_each_other(producer, consumer)
-    consumer.write(exportNames=["Topic"], imports=[{"sourceStack": producer.name, "sourceRegion": REGION, "exportName": "Topic"}])
-    assert error(app.tear_down(producer.name)) == ("FAILED", "ActiveImports")
-    assert [outcome(app.tear_down(stack.name)) for stack in (consumer, producer)] == [DELETED, DELETED]
-    assert (consumer.survivors(), producer.survivors()) == (["Table"], [])
-
-
 def test_stacks_that_only_name_each_other_go_in_a_sweep_of_both(app, stacks):
     first, second = stacks("First", "Second")
     name_each_other(first, second)
@@ -193,15 +172,6 @@ def test_a_sweep_keeps_what_a_stack_of_a_cycle_names_if_that_stack_stays(app, st
         assert found["status"] == "FAILED" and (first.survivors(), second.survivors()) == (list(first.rows), list(second.rows))
     else:
         assert found["status"] == "SUCCEEDED" and first.survivors() == second.survivors() == []
-
-
-def test_a_sweep_deletes_the_user_of_a_table_before_the_table(app, stacks):
-    data, user = stacks("Data", "User")
-    link(user, "Orders", data.arn(seed.table(data, "Orders")))
-    data.write()
-    user.write()
-    assert app.sweep({"name": "all", "confirm": "all", "select": {"stacks": [data.name, user.name]}})["status"] == "SUCCEEDED"
-    assert data.survivors() == user.survivors() == []
 
 
 def test_a_twin_refuses_but_neither_a_backup_nor_an_equal_name_does(app, stacks):

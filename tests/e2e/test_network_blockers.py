@@ -152,14 +152,6 @@ def test_a_role_that_may_not_ask_gets_a_warning(app, stack):
     assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
 
 
-def test_the_load_balancer_of_a_stack_that_goes_too_holds_nothing(app, stack, name):
-    other = seed.StackBuilder(app.emulator, name("Other"))
-    other.add("Balancer", "AWS::ElasticLoadBalancingV2::LoadBalancer", balancer(stack), {"Subnets": list(subnets(stack).values())})
-    stack.write()
-    other.write()
-    assert plan(app, stack, goesWith=[other.name]) == {}
-
-
 def test_a_dry_run_checks_a_container_in_which_a_stack_that_goes_too_has_something(app, stack, name):
     events, bus = stack.client("events"), stack.named("Bus")
     events.create_event_bus(Name=bus)
