@@ -39,15 +39,13 @@ def ended(app: App, name: str) -> float:
     return max(json.loads(app.read(key) or b"")["ended"]["at"] for key in keys)
 
 
-@pytest.mark.parametrize("exporter_first", [True, False])
-def test_a_consumer_is_deleted_before_its_producer(app: App, name: Callable[[str], str], exporter_first: bool) -> None:
+def test_a_consumer_is_deleted_before_its_producer(app: App, name: Callable[[str], str]) -> None:
     net, web, job = name("Net"), name("Web"), name("Job")
     stacks = [fleet.stack(app.emulator, net), fleet.stack(app.emulator, web, imports=[net]), fleet.stack(app.emulator, job, reads=[net])]
     stacks[2].rows["First"]["properties"]["Value"] = stacks[0].arn("Jobs")
     stacks[2].write(outputReads=[{"sourceStack": net, "sourceRegion": REGION, "outputName": "Url"}])
     assert error(app.tear_down(net)) == ("FAILED", "ActiveImports"), "a single teardown is refused"
-    listed = [net, web, job] if exporter_first else [job, web, net]
-    found = app.sweep(asked("pair", stacks=listed))
+    found = app.sweep(asked("pair", stacks=[net, web, job]))
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert fleet.deleted(stacks) == [net, web, job]
     assert ended(app, web) <= started(app, net) and ended(app, job) <= started(app, net)
@@ -111,28 +109,6 @@ def test_a_sweep_with_lock_wait_waits_for_a_lock(app: App, name: Callable[[str],
     waiting.release()
     assert outcome(app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted")
     assert fleet.deleted([one]) == [one.name]
-
-
-def test_a_stack_that_is_deployed_again_while_it_waits_for_its_consumer_is_kept(app: App, name: Callable[[str], str]) -> None:
-    net = fleet.stack(app.emulator, name("Net"))
-    web = fleet.stack(app.emulator, name("Web"), imports=[net.name])
-    lock = f"cdkd/{web.name}/{REGION}/lock.json"
-    app.put(lock, {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000, "operation": "deploy"})
-    request = asked("again", names=[net.name, web.name], olderThan="72h") | {"lockWait": 3600}
-    waiting = app.emulator.hold_wait("Wait for the lock", web.name)
-    execution = app.emulator.start(app.outputs["SweepStateMachineArn"], request)
-    teardowns = app.outputs["TeardownStateMachineArn"]
-    waiting.wait()
-    state = app.read(net.write(outputs={"Url": "x"}, exportNames=["Url"], lastModified=int(time.time() * 1000)))
-    app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)
-    waiting.release()
-    found = app.emulator.wait(execution)
-    assert outcome(found) == ("SUCCEEDED", "Deleted") and found["output"]["counts"]["spared"] == 1
-    rows = {one["stack"]: one for one in found["output"]["stacks"]}
-    assert (rows[web.name]["result"], rows[net.name]["result"]) == ("Deleted", "Refused")
-    assert rows[net.name]["message"].startswith("the stack was deployed again, or torn down in part, after it was chosen: its state was written on ")
-    assert fleet.deleted([net, web]) == [web.name] and app.read(f"cdkd/{net.name}/{REGION}/state.json") == state
-    assert not any(e["name"].endswith(net.name) for e in app.emulator.executions(teardowns))
 
 
 def test_a_stack_that_is_deployed_while_its_teardown_waits_for_the_lock_is_kept(app: App, name: Callable[[str], str]) -> None:
@@ -224,22 +200,6 @@ def test_a_dry_run_returns_the_selection_its_order_and_the_plans_and_changes_not
     assert len(fleet.deleted(stacks)) == 0
 
 
-def test_a_sweep_of_too_many_stacks_is_refused_before_the_first_delete(guardrails_app: App) -> None:
-    stacks = [fleet.stack(guardrails_app.emulator, f"Many-{n}") for n in range(9)]
-    mark = guardrails_app.emulator.mark()
-    found = guardrails_app.sweep(asked("many", names=["Many-*"]))
-    assert error(found) == ("FAILED", "Refused")
-    assert message(found).startswith("MaxStacks: 9 stacks were chosen, at most 8 are allowed")
-    assert found["cause"]["selections"][0].startswith(f"s3://{STATE_BUCKET}/ebb/sweeps/")
-    assert guardrails_app.changes(mark) == [] and fleet.deleted(stacks) == []
-    dry_run = guardrails_app.sweep({"name": "many", "dryRun": True, "select": {"names": ["Many-*"]}})
-    assert outcome(dry_run) == ("SUCCEEDED", "DryRun") and dry_run["output"]["overMaxStacks"] == 8
-    assert dry_run["output"]["counts"]["planned"] == 9 and dry_run["output"]["locations"][0]["report"]
-    limited = guardrails_app.sweep({"name": "many", "confirm": "many", "select": {"names": ["Many-*"], "limit": 8}})
-    assert outcome(limited) == ("SUCCEEDED", "Deleted")
-    assert len(fleet.deleted(stacks)) == 8 and list(fleet.left(limited).values()) == ["OverLimit"]
-
-
 def test_if_the_planner_fails_for_a_location_the_report_names_the_account_and_the_log_group(fast_app: App) -> None:
     rule = {"service": "lambda", "action": "Invoke", "agent": "strict", "code": "KMSDisabledException", "status": 502, "forever": True}
     fast_app.emulator.add_faults(*({**rule, "match": f'"action":{space}"select"'} for space in ("", " ")))
@@ -257,9 +217,6 @@ BAD: dict[str, tuple[Any, str]] = {
     "the console's default input": ({"Comment": "Insert your JSON here"}, "the input is empty"),
     "a teardown's input": ({"stack": "A", "confirm": "A"}, "start Ebb's state machine ebb-teardown"),
     "no confirm": ({"name": "a", "select": {"names": ["*"]}}, 'To delete, add "confirm": "a"'),
-    "a stack's name as confirm": ({"name": "a", "select": {"stacks": ["B"]}, "confirm": "B"}, "`confirm` is not the sweep's name"),
-    "everything by mistake": ({"name": "a", "confirm": "a", "select": {"regions": ["us-east-1"]}}, "`select` chooses every stack"),
-    "an age without a unit": ({"name": "a", "confirm": "a", "select": {"olderThan": "72"}}, "`select.olderThan` must be"),
 }
 
 

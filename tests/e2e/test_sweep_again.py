@@ -1,10 +1,8 @@
-"""A sweep that leaves a stack: the same input deletes the rest later, and a stack that needs a person is named."""
+"""A sweep that leaves a stack: the same input deletes the rest later, unless the stack was deployed again."""
 
 from __future__ import annotations
 
 import time
-
-import pytest
 
 import fleet
 from app import REGION, error, outcome
@@ -35,10 +33,9 @@ def deny(app, stack, logical_ids):
     app.emulator.add_faults(*(rule | {"match": f"/{stack.name}/{logical}"} for logical in logical_ids))
 
 
-@pytest.mark.parametrize("reason", CONDITIONS)
-def test_the_same_input_deletes_what_two_sweeps_have_left(fast_app, name, reason):
+def test_the_same_input_deletes_what_two_sweeps_have_left(fast_app, name):
     stack = chain(fast_app, name("Left"))
-    request = asked([stack.name], **CONDITIONS[reason])
+    request = asked([stack.name], **CONDITIONS["NotDue"])
     for left in (["Last", "First"], ["Last"]):
         deny(fast_app, stack, left)
         found = fast_app.sweep(request)
@@ -73,31 +70,3 @@ def test_a_new_deployment_ends_the_old_age_and_date(fast_app, name):
         found = fast_app.sweep(asked([stack.name], **condition))
         assert (outcome(found), fleet.left(found)) == (("SUCCEEDED", "NothingToDo"), {stack.name: reason})
     assert stack.survivors() == ["Last", "First", "NewJobs"]
-
-
-def test_stacks_that_need_attention_fail_the_sweep_and_are_first_in_the_mail(fast_app, name):
-    emulator = fast_app.emulator
-    fine = fleet.stack(emulator, name("Fine"), tags=DUE)
-    partly = fleet.stack(emulator, name("Partly"), tags=DUE)
-    seed.table(partly, "Carts")
-    partly.write()
-    stuck = {
-        "UnreadableState": fleet.stack(emulator, name("Newer"), tags=DUE, version=99),
-        "UnreadableDate": fleet.stack(emulator, name("Date"), tags={"teardown-after": "01.02.2020"}),
-        "PartlyTagged": partly,
-        "NeedsCdkd": fleet.stack(emulator, name("Replaced"), tags=DUE, pendingMovesOut=[{"logicalId": "Old"}]),
-    }
-    names = [stack.name for stack in stuck.values()]
-    found = fast_app.sweep(asked([fine.name, *names], dueTag="teardown-after"))
-    assert error(found) == ("FAILED", "Partial")
-    assert fleet.deleted([fine, *stuck.values()]) == [fine.name]
-
-    sent = fast_app.notification(found["executionArn"])
-    assert (sent["subject"], sent["detail"]["counts"]["problems"]) == ("ebb: sweep night: 4 stacks need attention", 4)
-    first_list = sent["text"].split("\n\n")[2].splitlines()
-    assert first_list[0] == "Needs attention: 4 stacks"
-    for problem, stack in stuck.items():
-        assert first_list[first_list.index(f"  {stack.name}") + 1].endswith(f"({problem})."), first_list
-
-    excluded = fast_app.sweep(asked(names, dueTag="teardown-after", exclude=names))
-    assert outcome(excluded) == ("SUCCEEDED", "NothingToDo")

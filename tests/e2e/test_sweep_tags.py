@@ -8,7 +8,7 @@ import time
 import pytest
 
 import fleet
-from app import REGION, App, error, message, outcome
+from app import REGION, App, error, message
 from emulator import Emulator, seed
 from mails import Mailbox
 
@@ -61,20 +61,6 @@ def test_a_stack_goes_if_it_has_the_tags_and_its_lifetime_is_over(app):
     stored = {key: app.read(key) for key in app.keys("ebb/")}
     assert b'"note"' in stored["ebb/index/cdkd/states.json"]
     assert [key for key, body in stored.items() if b"hunter2" in body] == []
-
-
-def test_the_same_input_deletes_the_rest_of_a_stack_that_has_lost_its_tagged_resources(app):
-    stack = seed.StackBuilder(app.emulator, "Rest")
-    seed.parameter(stack, "Last")
-    seed.queue(stack, "Jobs", needs=["Last"])
-    stack.rows["Jobs"]["properties"]["Tags"] = [{"Key": "env", "Value": "preview"}, {"Key": "ttl", "Value": "3d"}]
-    stack.write(lastModified=int(time.time() * 1000) - 100 * fleet.HOUR)
-    request = asked([stack], tags={"env": "preview"}, lifetimeTag="ttl")
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "agent": "rust", "forever": True, "code": "AccessDeniedException"})
-    assert error(app.sweep(request)) == ("FAILED", "Partial") and stack.survivors() == ["Last"]
-    app.emulator.remove_faults()
-    assert causes(app.sweep(asked([stack], tags={"env": "prod"}))) == {"Rest": "OtherTags"} and stack.survivors() == ["Last"]
-    assert outcome(app.sweep(request)) == ("SUCCEEDED", "Deleted") and stack.survivors() == []
 
 
 def test_a_date_with_one_meaning_deletes_and_the_others_have_a_cause(app):

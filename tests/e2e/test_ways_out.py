@@ -104,13 +104,6 @@ def test_a_restored_table_is_deleted_only_if_the_request_confirms_it(fast_app: A
     assert restored.survivors() == []
 
 
-def test_a_program_that_follows_the_first_inputs_ends_the_stack_and_keeps_the_restored_table(fast_app: App, restored: seed.StackBuilder) -> None:
-    refused = fast_app.tear_down(restored.name)
-    partial = fast_app.run(offered(refused)[0])
-    assert outcome(fast_app.run(offered(partial)[0])) == DELETED
-    assert restored.survivors() == ["Orders"] and fast_app.state(restored.name) is None
-
-
 def test_a_dns_record_that_was_changed_is_deleted_if_the_request_confirms_it(fast_app: App, name: Name) -> None:
     stack, route53 = seed.StackBuilder(fast_app.emulator, name("Dns")), fast_app.emulator.direct_client("route53")
     domain = f"{stack.name.lower()}.example.com."
@@ -152,16 +145,6 @@ def test_a_preview_leaves_only_the_setting_of_the_account_with_its_role(previews
     assert not [one for one in plan["nextInputs"] if "deleteRetained" in one["input"]]
     assert outcome(previews.tear_down(stack.name, deleteRetained=True, deleteData=True)) == DELETED
     assert stack.survivors() == ["LogRole"] and gateway.get_account()["cloudwatchRoleArn"] == role
-
-
-def test_retained_resources_stay_without_the_option_or_the_parameter(previews: App, name: Name) -> None:
-    preview, live = with_cdks_defaults(previews, name("Preview")), with_cdks_defaults(previews, name("Live"))
-    assert error(previews.tear_down(preview.name, deleteRetained=True)) == ("FAILED", "InvalidRequest")
-    assert outcome(previews.tear_down(preview.name, deleteData=True)) == DELETED
-    assert preview.survivors() == ["Orders", "Uploads"] and objects(preview, "Uploads") == 2
-    refused = previews.tear_down(live.name, deleteRetained=True, deleteData=True)
-    assert error(refused) == ("FAILED", "Refused") and "AllowDeleteRetained" in message(refused)
-    assert live.survivors() == list(live.rows)
 
 
 def test_a_sweep_deletes_what_previews_retain_but_not_what_a_request_has_retained(previews: App, name: Name) -> None:

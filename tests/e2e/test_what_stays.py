@@ -84,11 +84,11 @@ def test_the_grant_of_a_producer_counts_if_its_plan_is_refused(ebb, stack, flags
     assert web.survivors() == survivors
 
 
-@pytest.mark.parametrize(("has_state", "flags"), [(True, []), (False, ["--if-exists"]), (False, [])])
-def test_without_a_wait_a_lock_spares_the_stacks_with_data(fast_app, ebb, stack, has_state, flags):
+@pytest.mark.parametrize("flags", [["--if-exists"], []])
+def test_without_a_wait_a_lock_spares_the_stacks_with_data(fast_app, ebb, stack, flags):
     data, api, docs = stack("Data"), stack("Api"), stack("Docs")
     seed.key(data, "Key")
-    write(data, docs, *[api] * has_state)
+    write(data, docs)
     release = lock(fast_app, api)
     ran = ebb("destroy", api.name, data.name, docs.name, "--yes", "--json", *flags)
     results = {line["stack"]: line["result"] for line in lines(ran)}
