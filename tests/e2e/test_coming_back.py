@@ -60,7 +60,7 @@ def test_the_morning_after_a_sweep(app, ebb):
     assert not {"Orders", "Uploads"} & set(stack.survivors())
 
 
-@pytest.mark.parametrize(("title", "cause"), [("Shop-2", "someone has saved it")])
+@pytest.mark.parametrize(("title", "cause"), [("Shop-2", "someone has saved it"), ("Other", "AllowDeleteRetained")])
 def test_no_command_frees_a_name_against_a_choice_or_a_guardrail(app, ebb, title, cause):
     stack = deployed(app, title)
     assert ebb("destroy", stack.name, "--yes").code == 0

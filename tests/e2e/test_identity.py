@@ -53,6 +53,20 @@ def test_a_bus_with_rules_that_no_stack_records_is_refused_before_the_first_dele
     assert stack.survivors() == []
 
 
+def test_a_resource_of_another_account_gets_no_call(app: App, name: Name) -> None:
+    stack = seed.StackBuilder(app.emulator, name("Foreign"))
+    seed.queue(stack, "Jobs")
+    stack.add("News", "AWS::SNS::Topic", f"arn:aws:sns:{REGION}:210987654321:{stack.name}", {})
+    stack.write()
+    before = app.emulator.mark()
+    found = app.tear_down(stack.name)
+    assert error(found) == ("FAILED", "Partial"), found
+    assert "WrongAccount" in message(found)
+    assert {call["service"] for call in app.changes(before)} == {"sqs"}
+    state = app.state(stack.name)
+    assert state and set(state["resources"]) == {"News"}
+
+
 def test_the_key_of_the_state_is_never_deleted(app: App, name: Name) -> None:
     stack = seed.StackBuilder(app.emulator, name("Keys"))
     seed.key(stack, "Key")

@@ -147,6 +147,16 @@ def test_a_preview_leaves_only_the_setting_of_the_account_with_its_role(previews
     assert stack.survivors() == ["LogRole"] and gateway.get_account()["cloudwatchRoleArn"] == role
 
 
+def test_retained_resources_stay_without_the_option_or_the_parameter(previews: App, name: Name) -> None:
+    preview, live = with_cdks_defaults(previews, name("Preview")), with_cdks_defaults(previews, name("Live"))
+    assert error(previews.tear_down(preview.name, deleteRetained=True)) == ("FAILED", "InvalidRequest")
+    assert outcome(previews.tear_down(preview.name, deleteData=True)) == DELETED
+    assert preview.survivors() == ["Orders", "Uploads"] and objects(preview, "Uploads") == 2
+    refused = previews.tear_down(live.name, deleteRetained=True, deleteData=True)
+    assert error(refused) == ("FAILED", "Refused") and "AllowDeleteRetained" in message(refused)
+    assert live.survivors() == list(live.rows)
+
+
 def test_a_sweep_deletes_what_previews_retain_but_not_what_a_request_has_retained(previews: App, name: Name) -> None:
     first, second, live = (with_cdks_defaults(previews, name(title)) for title in ("Preview", "Preview", "Live"))
     assert outcome(previews.tear_down(first.name, retainResources=["Uploads"])) == DELETED
