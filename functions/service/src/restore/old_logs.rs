@@ -41,9 +41,13 @@ async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap
     let is_own =
         |prefix: &str, stack: &str, region: &str| prefix == run.prefix && region == run.region && root_of(stack) == run.stack;
     let AllStates { states, journals, .. } = &mut around.states;
-    states.retain(|(prefix, IndexedState { listed, .. })| {
-        !is_own(prefix, &listed.stack, listed.region.as_deref().unwrap_or_default())
-    });
+    let is_own_state = |(prefix, IndexedState { listed, .. }): &(String, IndexedState)| {
+        is_own(prefix, &listed.stack, listed.region.as_deref().unwrap_or_default())
+    };
+    // The caller knows only that the state with the function does not record the group. A second one of the tree may have imported it.
+    if states.iter().filter(|state| is_own_state(state)).count() == 1 {
+        states.retain(|state| !is_own_state(state));
+    }
     journals.retain(|path| !from_journal::stack_at(path).is_some_and(|key| is_own(&key.prefix, &key.stack, &key.region)));
     let survey = Box::pin(survey_of(at, list, &around, None, &Gone::default())).await?;
     let mut needed = BTreeMap::new();
