@@ -244,9 +244,6 @@ impl NextInput {
     pub fn request(&self) -> Request {
         Request::from_json(&self.input)
     }
-
-    /// The end of the effect if the last request had `deleteRetained`, which no next input has.
-    pub const WITHOUT_RETAINED: &str = " (add deleteRetained again, or what a DeletionPolicy retains stays)";
 }
 
 /// Where a report is. `None` for a file that could not be written.

@@ -11,7 +11,6 @@ mod types;
 use std::time::Duration;
 
 use ebb_api::outcome::Outcome;
-use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_model::cause::warning::WarningKind;
 use ebb_model::text;
 use ebb_model::text::count;
@@ -126,8 +125,7 @@ fn print_warnings(plans: &[StackPlan], screen: &Screen) {
         for whole in &plan.view.warnings {
             let warning = match plan.kinds_of_warnings.get(whole) {
                 Some(WarningKind::RetainedNames) => {
-                    let pointer = if whole.contains(WAYS_BACK_IN_GUIDE) { WAYS_BACK_IN_GUIDE } else { WAYS_BACK };
-                    format!("The next deployment will fail at a retained name. {pointer}.")
+                    format!("The next deployment will fail at a retained name. {}.", plan.view.restore_help.words())
                 }
                 _ => whole.clone(),
             };

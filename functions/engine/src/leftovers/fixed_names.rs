@@ -1,6 +1,7 @@
 //! Finds the retained resources whose names the next deployment of the stack will ask for again: those that are in the
 //! template. cdkd generates new names for each life of a stack.
 
+use ebb_model::message::Part;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::state::{Origin, sets_name};
 use ebb_model::id::nesting;
@@ -66,11 +67,6 @@ impl Entry {
     }
 }
 
-/// Every warning about retained names ends with this sentence. It promises nothing, because no import restores nested data.
-pub const WAYS_BACK: &str = "`ebb restore` says what can come back";
-/// A view says this instead if that command does not work for its reader.
-pub const WAYS_BACK_IN_GUIDE: &str = "See docs/guide/get-a-stack-back.md for what can come back";
-
 /// Returns the warning that the next deployment will fail at the name of a leftover, if it will. It is for a run after which no
 /// state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
@@ -85,5 +81,5 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
         names.push(text::brief(nesting::logical_id_of(id), 40));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
-    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}.{nested} {WAYS_BACK}"))
+    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}.{nested} {}", Part::SeeRestoreHelp))
 }

@@ -35,7 +35,7 @@ mod tests;
 
 pub use candidate::Treatment;
 pub(crate) use entry::names;
-pub use fixed_names::{WAYS_BACK, WAYS_BACK_IN_GUIDE, blocks_deployment, name_warning};
+pub use fixed_names::{blocks_deployment, name_warning};
 pub use link::is_console_link;
 pub use lives::Lives;
 pub(crate) use lives::orphan_key;

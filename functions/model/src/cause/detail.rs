@@ -20,7 +20,7 @@ pub enum ErrorDetail {
     WasDeleted,
 }
 
-/// The members that a [`ErrorDetail`] has in the JSON of its error.
+/// The members that an [`ErrorDetail`] has in the JSON of its error.
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]

@@ -35,6 +35,28 @@ pub enum Part<'a> {
     IfHolderIsDead(&'a str),
     /// Says how to turn the dry run of the sweep with this name into a real one.
     ConfirmSweep(&'a str),
+    /// Warns that a next input lacks the `deleteRetained` of the last request.
+    AddDeleteRetained,
+    /// Ends each warning about retained names. It is stored as [`RestoreHelp::Command`].
+    SeeRestoreHelp,
+}
+
+/// Says where a reader learns what a restore can bring back. Neither promises anything, because no import restores nested data.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RestoreHelp {
+    #[default]
+    Command,
+    /// For a reader for whom `ebb restore` does not work.
+    Guide,
+}
+
+impl RestoreHelp {
+    pub fn words(self) -> &'static str {
+        match self {
+            RestoreHelp::Command => stored::SEE_RESTORE_HELP,
+            RestoreHelp::Guide => "See docs/guide/get-a-stack-back.md for what can come back",
+        }
+    }
 }
 
 impl fmt::Display for Part<'_> {
@@ -46,12 +68,19 @@ impl fmt::Display for Part<'_> {
             Part::StartAgainFor(json) => write!(f, "{}{json}", stored::START_AGAIN_FOR),
             Part::IfHolderIsDead(way) => write!(f, "{}{way}", stored::IF_HOLDER_IS_DEAD),
             Part::ConfirmSweep(name) => write!(f, "{}{name}{}", stored::BEFORE_SWEEP, stored::AFTER_SWEEP),
+            Part::AddDeleteRetained => f.write_str(stored::ADD_DELETE_RETAINED),
+            Part::SeeRestoreHelp => f.write_str(stored::SEE_RESTORE_HELP),
         }
     }
 }
 
 /// Words a stored message for a person who uses the command. The result is safe to display, and not shortened.
 pub fn with_flags(message: &str) -> String {
+    with_flags_and_help(message, RestoreHelp::Command)
+}
+
+/// Words a stored message like [`with_flags`], and sends its reader to `help` for a restore.
+pub fn with_flags_and_help(message: &str, help: RestoreHelp) -> String {
     let line = Vec::from_iter(message.split_whitespace().map(text::display)).join(" ");
     let mut shown = String::new();
     for part in stored::parts(&line, None) {
@@ -62,7 +91,20 @@ pub fn with_flags(message: &str) -> String {
             Part::StartAgainFor(_) | Part::IfHolderIsDead(_) => "",
             // The command confirms by itself.
             Part::ConfirmSweep(_) => "without --dry-run",
+            Part::AddDeleteRetained => " (add --delete-retained again, or what a DeletionPolicy retains stays)",
+            Part::SeeRestoreHelp => help.words(),
         };
+    }
+    shown
+}
+
+/// Words the effect of a next input for a command that has `--delete-retained`, so that it does not ask for that again.
+pub fn with_delete_retained(effect: &str) -> String {
+    let mut shown = String::new();
+    for part in stored::parts(effect, None) {
+        if part != Part::AddDeleteRetained {
+            shown += &part.to_string();
+        }
     }
     shown
 }

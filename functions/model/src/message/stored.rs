@@ -8,6 +8,8 @@ pub(super) const START_AGAIN_FOR: &str = r#" Then start again with "stack":"#;
 pub(super) const IF_HOLDER_IS_DEAD: &str = ". If the holder is dead, ";
 pub(super) const BEFORE_SWEEP: &str = r#"with "confirm": ""#;
 pub(super) const AFTER_SWEEP: &str = r#"" instead of "dryRun": true"#;
+pub(super) const ADD_DELETE_RETAINED: &str = " (add deleteRetained again, or what a DeletionPolicy retains stays)";
+pub(super) const SEE_RESTORE_HELP: &str = "`ebb restore` says what can come back";
 pub(super) const QUOTE: char = '“';
 pub(super) const END_OF_QUOTE: char = '”';
 
@@ -66,7 +68,7 @@ fn parts_of_passage<'a>(passage: &'a str, author: Author, resources: Option<Reso
         }
         let mut found = resources.and_then(|resources| resources.find(rest, word));
         if found.is_none() && author == Author::Ebb {
-            found = advice_in_json(rest).or_else(|| field(rest, word));
+            found = advice(rest).or_else(|| field(rest, word));
         }
         if let Some(Found { part, bytes }) = found {
             parts.extend((done < position).then(|| plain(&passage[done..position])));
@@ -83,7 +85,12 @@ fn first_word(rest: &str) -> &str {
     rest.split(' ').next().unwrap_or_default().trim_end_matches(PUNCTUATION)
 }
 
-fn advice_in_json(rest: &str) -> Option<Found<'_>> {
+fn advice(rest: &str) -> Option<Found<'_>> {
+    for (stored, part) in [(ADD_DELETE_RETAINED, Part::AddDeleteRetained), (SEE_RESTORE_HELP, Part::SeeRestoreHelp)] {
+        if rest.starts_with(stored) {
+            return Some(Found { part, bytes: stored.len() });
+        }
+    }
     if let Some(json) = rest.strip_prefix(START_AGAIN_FOR) {
         return Some(Found { part: Part::StartAgainFor(json), bytes: rest.len() });
     }

@@ -27,8 +27,9 @@ fn a_sentence_has_text_fields_resources_and_words() {
 }
 
 #[test]
-fn each_advice_in_json_reads_as_it_was_written() {
-    for part in [Part::StartAgainFor(r#" "Shop""#), Part::IfHolderIsDead("invoke it with {}"), Part::ConfirmSweep("old")] {
+fn each_advice_reads_as_it_was_written() {
+    let in_json = [Part::StartAgainFor(r#" "Shop""#), Part::IfHolderIsDead("invoke it with {}"), Part::ConfirmSweep("old")];
+    for part in in_json.into_iter().chain([Part::AddDeleteRetained, Part::SeeRestoreHelp]) {
         assert_eq!(parts(&format!("no. {part}"), None), [Part::Text("no. "), part]);
     }
 }
@@ -54,4 +55,19 @@ fn a_message_gets_short_names_only_for_whole_ids_of_its_stack() {
     assert_eq!(with_short_names(message, "Shop", &names()), "Zone stays: Api/Jobs needs Zone.");
     let others = "Web/ZoneA5DE4B68, Shop-ZoneA5DE4B68 and Task79114B6B";
     assert_eq!(with_short_names(others, "Shop", &names()), others);
+}
+
+#[test]
+fn a_reader_who_cannot_restore_is_sent_to_the_guide() {
+    let warning = format!("it will fail. {}", Part::SeeRestoreHelp);
+    assert_eq!(with_flags(&warning), "it will fail. `ebb restore` says what can come back");
+    let for_guide = with_flags_and_help(&warning, RestoreHelp::Guide);
+    assert_eq!(for_guide, "it will fail. See docs/guide/get-a-stack-back.md for what can come back");
+}
+
+#[test]
+fn only_a_command_without_the_flag_asks_for_delete_retained() {
+    let effect = format!("To continue{}", Part::AddDeleteRetained);
+    assert_eq!(with_flags(&effect), "To continue (add --delete-retained again, or what a DeletionPolicy retains stays)");
+    assert_eq!(with_delete_retained(&effect), "To continue");
 }

@@ -1,6 +1,7 @@
 //! A hint is one thing that a person can do next. The rules choose hints, and only [`Hint::write`] gives them their words.
 
-use ebb_engine::outcome::{NextInput, StatesToOrphan};
+use ebb_engine::outcome::StatesToOrphan;
+use ebb_model::message::with_delete_retained;
 use ebb_model::{Request, StackKey};
 
 use crate::command::{Command, Ebb, InTerminal, NextCommand, Verb};
@@ -116,8 +117,7 @@ impl Hint {
         if !self.deletes_retained {
             return words.to_owned();
         }
-        // The command already does what a next input asks a user of JSON to add.
-        with_retained(words.strip_suffix(NextInput::WITHOUT_RETAINED).unwrap_or(words))
+        with_retained(&with_delete_retained(words))
     }
 }
 

@@ -10,6 +10,7 @@ mod teardown;
 #[cfg(test)]
 mod tests;
 
+use ebb_model::message::RestoreHelp;
 use ebb_api::outcome::Outcome;
 use ebb_model::RunResult;
 use ebb_model::cause::crash::Crash;
@@ -52,6 +53,9 @@ pub struct ResultView {
     /// The command that writes the script for a restore, if a retained name will fail the next deployment.
     #[serde(skip)]
     pub way_back: Option<NextCommand>,
+    /// Where a warning about retained names sends its reader.
+    #[serde(skip)]
+    pub restore_help: RestoreHelp,
 }
 
 impl ResultView {

@@ -1,5 +1,6 @@
 //! The view of a sweep and of its plan.
 
+use ebb_model::message::RestoreHelp;
 use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::sweep::select::Excluded;
@@ -38,6 +39,7 @@ impl ResultView {
         let (headline, in_headline) = headline(outcome, output, request);
         ResultView {
             saving: Vec::new(),
+            restore_help: RestoreHelp::Command,
             way_back: commands.and_then(|commands| commands.way_back(&output.stacks)),
             name: text::display_value(request.get("name")),
             outcome,

@@ -3,10 +3,9 @@
 use ebb_api::outcome::{Outcome, is_in_sweep};
 use ebb_api::tone::Tone;
 use ebb_engine::RunOutput;
-use ebb_engine::leftovers::{WAYS_BACK, WAYS_BACK_IN_GUIDE};
 use ebb_engine::outcome::{LeftResource, NextInput, hint_at_protect_tag};
 use ebb_engine::stored::record::Counts;
-use ebb_model::message::{with_flags, with_short_names};
+use ebb_model::message::{RestoreHelp, with_flags, with_flags_and_help, with_short_names};
 use ebb_model::request::label;
 use ebb_model::request::label::{Named, ShortNames};
 use ebb_model::text::count;
@@ -68,7 +67,8 @@ impl ResultView {
         let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
         // `ebb restore` works neither from another account nor for a nested stack.
         let can_list_ways = ebb.app_account.is_none() && root_of(&name) == name.as_str();
-        let pointer = if can_list_ways { WAYS_BACK } else { WAYS_BACK_IN_GUIDE };
+        let restore_help = if can_list_ways { RestoreHelp::Command } else { RestoreHelp::Guide };
+        let warnings = output.warnings.iter().map(|warning| text::sentence(&with_flags_and_help(&warning.text, restore_help)));
         let mut view = ResultView {
             outcome,
             is_plan,
@@ -76,11 +76,12 @@ impl ResultView {
             message: message(output.result, &output.message, output.crash.as_ref()),
             stacks: Vec::new(),
             problems: Vec::new(),
-            warnings: output.warnings.iter().map(|warning| said(&warning.text).replace(WAYS_BACK, pointer)).chain(more).collect(),
+            warnings: warnings.chain(more).collect(),
             next_step,
             commands,
             saving: SavingWords { ebb, request }.for_output(output),
             way_back: if can_list_ways { way_back(output, request, ebb) } else { None },
+            restore_help,
             name,
         };
         let is_brief = matches!(names, Naming::Short(_)) && situation.request.is_known();

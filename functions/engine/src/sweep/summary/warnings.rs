@@ -1,12 +1,12 @@
 //! The warnings of a sweep: about its request, of its teardowns, and about its choice.
 
+use ebb_model::message::Part;
 use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::text::count;
 use ebb_model::text::fit::{More, fit, limit};
 use serde::{Deserialize, Serialize};
 
 use super::{LocationOutcome, MAX_WARNINGS};
-use crate::leftovers::WAYS_BACK;
 use crate::stack_order::group::place;
 use crate::sweep::Sweep;
 use crate::sweep::terms::unmatched_everywhere;
@@ -75,7 +75,7 @@ pub(super) fn joined(each: Vec<WarningGroup>) -> Vec<WarningGroup> {
             continue;
         };
         if group.text != one.text {
-            group.text = format!("the next deployment of each will fail at a retained name. {WAYS_BACK}");
+            group.text = format!("the next deployment of each will fail at a retained name. {}", Part::SeeRestoreHelp);
         }
         group.count += one.count;
         group.stacks.extend(one.stacks);

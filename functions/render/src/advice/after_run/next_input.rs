@@ -1,5 +1,6 @@
 //! Builds the input for the next teardown of a stack from the request of the last one.
 
+use ebb_model::message::Part;
 use ebb_engine::RunRecord;
 use ebb_engine::guardrails::DENIABLE;
 use ebb_engine::outcome::NextInput;
@@ -73,9 +74,9 @@ impl<'a> NextRequest<'a> {
             request.plan.clone_from(&run.plan);
         }
         let cut = if self.is_cut { " (as many as one request can name)" } else { "" };
-        let retained = if run.options.delete_retained { NextInput::WITHOUT_RETAINED } else { "" };
+        let retained = if run.options.delete_retained { Part::AddDeleteRetained } else { Part::Text("") };
         let is_plain = |name: &&String| name.is_empty() || text::ascii(name) == **name;
         let is_plain = [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(is_plain);
-        is_plain.then(|| NextInput::new(&[effect, cut, retained].concat(), &request))
+        is_plain.then(|| NextInput::new(&format!("{effect}{cut}{retained}"), &request))
     }
 }
