@@ -13,6 +13,17 @@ use crate::stored::record::{Existence, LeftoversOfRun};
 use crate::{Node, RunRecord, Status};
 
 impl LeftoversOfRun {
+    /// Returns the ID that a resource of the run has in its list. A run with `onlyLeftovers` has other IDs, which mean nothing
+    /// to whoever reads a mark.
+    pub(crate) fn id_in_list<'a>(&'a self, id: &'a str) -> &'a str {
+        self.entries.get(id).map_or(id, |entry| &entry.id)
+    }
+
+    /// Returns the node with its [ID in the list](Self::id_in_list).
+    pub(crate) fn node_in_list(&self, node: &Node) -> Node {
+        Node { id: self.id_in_list(&node.id).to_owned(), ..node.clone() }
+    }
+
     /// Returns the resources of the run, as far as the entries alone tell.
     pub fn nodes(&self, stack: &str) -> Vec<Node> {
         let mut nodes = self.unordered_nodes(stack, &Lives::default());

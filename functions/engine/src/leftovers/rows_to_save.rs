@@ -69,8 +69,9 @@ fn resolve_aliases(value: &mut Value, aliases: &BTreeMap<&str, &str>) {
 pub fn copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (mut needed, aliases) = (BTreeMap::<String, Vec<Holder>>::new(), aliases(graph));
     for node in graph.nodes().iter().filter(|node| leaves_copy(record, node)) {
-        let why = why_copy_stays(&record.run, node).unwrap_or_default();
-        let holder = Holder::new(HolderKind::Lasting, &record.run, node, &why).as_listed(&record.traces.listed);
+        let listed = record.traces.listed.node_in_list(node);
+        let why = why_copy_stays(&record.run, &listed).unwrap_or_default();
+        let holder = Holder::new(HolderKind::Lasting, &record.run, &listed, &why);
         for key in keys_named_by(&node.row, &aliases) {
             needed.entry(key.to_owned()).or_default().push(holder.clone());
         }

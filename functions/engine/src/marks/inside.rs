@@ -47,7 +47,7 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
         }
     }
     let entry = |((marked, by), is_inside): ((usize, usize), bool)| {
-        let why = format!("{} is retained and needs it", nodes[by].id);
+        let why = format!("{} is retained and needs it", listed.id_in_list(&nodes[by].id));
         let mut holder =
             Holder::new(HolderKind::Dependent, &record.run, &nodes[by], &why).needing(&nodes[marked].row).left_with_it();
         holder.is_inside = is_inside;

@@ -176,7 +176,7 @@ pub fn other_copy_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String,
         if record.resources.get(&node.id).is_some_and(|row| row.is_retained()) {
             continue;
         }
-        let holder = Holder::other_copies(&record.run, node, found).as_listed(&record.traces.listed);
+        let holder = Holder::other_copies(&record.run, &record.traces.listed.node_in_list(node), found);
         for name in keys_of_copies(record, &links, n) {
             let key = aliases.get(name.as_str()).copied().unwrap_or(&name);
             needed.entry(key.to_owned()).or_default().push(holder.clone());

@@ -88,8 +88,8 @@ impl<'a> Outside<'a> {
     pub fn holders_of_unread(&self) -> Vec<Holder> {
         let holder = |node: usize| {
             let node = self.standing_for(&self.nodes[node]);
-            Holder::new(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
-                .for_unread_stack()
+            let why = format!("{} may need a resource of this stack", self.record.traces.listed.id_in_list(&node.id));
+            Holder::new(HolderKind::Dependent, &self.record.run, &node, &why).for_unread_stack()
         };
         self.needing(self.nodes).into_iter().map(holder).collect()
     }
@@ -185,7 +185,7 @@ impl<'a> Outside<'a> {
         let mut needed: BTreeMap<usize, Vec<Holder>> = BTreeMap::new();
         for ((target, by), is_inside) in self.effects(&named, others) {
             let node = self.standing_for(&self.nodes[by]);
-            let why = format!("{} is retained and needs it", node.id);
+            let why = format!("{} is retained and needs it", self.record.traces.listed.id_in_list(&node.id));
             let mut holder = Holder::new(HolderKind::Dependent, run, &node, &why).needing(&others[target].row);
             holder.is_inside = is_inside;
             needed.entry(target).or_default().push(holder);

@@ -47,7 +47,7 @@ pub fn adopted_needs<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<AdoptedNee
             let (adopted, marked) = (&nodes[whole], &nodes[other]);
             let is_its_key = ebb_catalog::is_kms_key(&marked.row.resource_type) && is_data(&adopted.row.resource_type);
             let kind = if is_its_key { HolderKind::Resource } else { HolderKind::Dependent };
-            let why = format!("{} is in use again and needs it", adopted.id);
+            let why = format!("{} is in use again and needs it", listed.id_in_list(&adopted.id));
             let mut holder = Holder::new(kind, &record.run, adopted, &why).as_listed(listed).needing(&marked.row);
             holder.is_inside = around.iter().any(|step| step.node == other);
             let holder = if always.contains(&other) || is_its_key { holder } else { holder.while_in_use() };

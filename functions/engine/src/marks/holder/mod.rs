@@ -58,11 +58,9 @@ impl Holder {
         }
     }
 
-    /// Gives the holder the ID that its list of leftovers has, because a run with `onlyLeftovers` has other IDs for its
-    /// resources.
+    /// Gives the holder the ID that its list of leftovers has. Its `why` must already name it by that.
     pub fn as_listed(self, listed: &LeftoversOfRun) -> Holder {
-        let Some(entry) = listed.entries.get(&self.id) else { return self };
-        Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
+        Holder { id: listed.id_in_list(&self.id).to_owned(), ..self }
     }
 
     /// Makes an entry of this `kind` for a resource of `run`. A `Resource` becomes `Lasting` if backups or replicas can outlive
