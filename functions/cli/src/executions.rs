@@ -230,7 +230,7 @@ fn subject(machine: Machine, request: &Value) -> &str {
     request[if machine == Machine::Sweep { "name" } else { "stack" }].as_str().unwrap_or_default()
 }
 
-/// Converts a time of Step Functions. It rounds as the app does, because the ID of a run depends on the exact start.
+/// Converts a time of Step Functions.
 fn instant(at: &DateTime) -> Instant {
-    u64::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).map_or_default(Instant::from_millis)
+    Instant::nearest_to_nanos(at.as_nanos()).unwrap_or_default()
 }

@@ -3,7 +3,7 @@
 use ebb_api::keeps::Keeping;
 use ebb_api::list::Next;
 use ebb_engine::keeps::Kept;
-use ebb_model::{Arn, Instant};
+use ebb_model::{Arn, Instant, time};
 use ebb_render::command;
 use ebb_render::command::Ebb;
 use ebb_render::list::warning_despite_keep;
@@ -30,7 +30,7 @@ pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Wid
             label { "Until"
                 select name="days" {
                     @for days in DAYS {
-                        option value=(days) selected[days == chosen] { (widget.when(widget.now + ebb_model::time::days(days))) " (" (days) @if days == 1 { " day)" } @else { " days)" } }
+                        option value=(days) selected[days == chosen] { (widget.when(widget.now + time::days(days))) " (" (days) @if days == 1 { " day)" } @else { " days)" } }
                     }
                 }
             }
@@ -51,7 +51,7 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     if who.is_empty() || why.is_empty() {
         return again("enter your name and a reason, because others may ask you");
     }
-    write(stack, &Kept::new(widget.now + ebb_model::time::days(days), who, why, widget.now), widget, deps).await
+    write(stack, &Kept::new(widget.now + time::days(days), who, why, widget.now), widget, deps).await
 }
 
 /// Writes the keep, and renders the reply with a warning if a sweep still deletes the stack.

@@ -76,10 +76,9 @@ fn machine_of(execution_arn: &str) -> Result<String, RunError> {
     Ok(format!("arn:{partition}:states:{region}:{account}:stateMachine:{machine}"))
 }
 
-/// Converts a time to the nearest millisecond, or returns `None` if it is out of range. The service sends seconds as a
-/// floating-point number, which may be slightly too low, and the run's ID depends on the exact start.
+/// Converts a time of an AWS client, or returns `None` if it is out of range.
 pub fn instant(at: &DateTime) -> Option<Instant> {
-    u64::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).ok().map(Instant::from_millis)
+    Instant::nearest_to_nanos(at.as_nanos())
 }
 
 #[cfg(test)]

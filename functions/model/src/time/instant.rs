@@ -29,6 +29,12 @@ impl Instant {
         Instant::from_millis(seconds.saturating_mul(1000))
     }
 
+    /// Rounds to the nearest millisecond, or returns `None` if that is out of range. Step Functions sends seconds as a
+    /// floating-point number, which may be slightly too low, and a run's ID depends on the exact start.
+    pub fn nearest_to_nanos(nanos: i128) -> Option<Instant> {
+        u64::try_from((nanos + 500_000).div_euclid(1_000_000)).ok().map(Instant::from_millis)
+    }
+
     /// Returns `None` before 1970.
     pub fn from_timestamp(timestamp: Timestamp) -> Option<Instant> {
         timestamp.as_millisecond().try_into().ok().map(Instant::from_millis)

@@ -9,7 +9,7 @@ use ebb_api::answer;
 use ebb_model::cdkd::keys::{history_cleaned, leftovers_index, own_folder, states_index};
 use ebb_model::id::execution::is_run_id;
 use ebb_model::time::days;
-use ebb_model::{Bucket, BucketError, Clock, Instant, ListedObject, Put, StackKey, Version, When, run_id};
+use ebb_model::{Bucket, BucketError, Clock, Instant, ListedObject, Put, StackKey, Version, When, run_id, time};
 use futures::future::{join, join3};
 use serde_json::json;
 
@@ -58,7 +58,7 @@ async fn delete_history(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
     if days == 0 {
         return Ok(());
     }
-    let oldest = run_id("", clock.now() - ebb_model::time::days(days.into()));
+    let oldest = run_id("", clock.now() - time::days(days.into()));
     let old = Old { bucket, oldest: &oldest[..INSTANT] };
     // `runs/{prefix}/{stack}/{region}/{run}.json` and `sweeps/{prefix}/{sweep}.0/report.json`, for example.
     for (folder, depth) in [("runs", 2), ("results", 2), ("sweeps", 0)] {
