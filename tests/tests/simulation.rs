@@ -10,9 +10,9 @@ use serde_json::json;
 
 const SEEDS: u64 = 2_000;
 const QUICK_SEEDS: u64 = 60;
-/// Rare cases that the first seeds lack: a retained distribution holds other resources, and a stack is deployed again after a request
-/// has retained a role with its inline policy.
-const RARE_SEEDS: [u64; 2] = [2_213, 2_223];
+/// Rare cases that the first seeds lack: a retained distribution holds other resources, a stack is deployed again after a request
+/// has retained a role with its inline policy, and a key stays because the bucket is too slow for the other stacks' histories.
+const RARE_SEEDS: [u64; 3] = [2_213, 2_223, 2_283];
 
 #[test]
 fn the_first_seeds_check_every_invariant_and_break_none() {

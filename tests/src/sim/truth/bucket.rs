@@ -9,6 +9,7 @@ use ebb_model::{Instant, RunResult};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use super::retained::allow_doubt_after_delay;
 use super::whole::check_waits;
 use super::{Lock, Truth};
 use crate::sim::invariants::Invariant;
@@ -37,6 +38,8 @@ struct RecordProgress {
 #[derive(Deserialize)]
 struct ResourceProgress {
     status: Status,
+    #[serde(default)]
+    message: Option<String>,
 }
 
 impl Truth {
@@ -213,6 +216,9 @@ impl Truth {
             sim.check(Invariant::Truth, false, || format!("{key} was removed or cannot be read"));
             return;
         };
+        for (id, row) in progress.resources.iter().filter(|(_, row)| row.status == Status::Retained) {
+            allow_doubt_after_delay(sim, id, row.message.as_deref().unwrap_or_default());
+        }
         let now = sim.now();
         let existing: Vec<String> = {
             let resources = sim.aws.resources();

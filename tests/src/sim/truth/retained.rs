@@ -76,3 +76,15 @@ impl Truth {
         asked.retains(&row.id) || facts.retained_in_state.contains(&row.id) || row.by_policy && !is_released
     }
 }
+
+/// A run has retained `id` with this message. If Ebb cannot read the other stacks' histories in time, it retains its keys
+/// (`docs/rules/teardowns.md`). So a key may stay from now on, but only if the bucket has really been slow.
+pub(super) fn allow_doubt_after_delay(sim: &Sim, id: &str, message: &str) {
+    let is_doubt = message.contains("could not read the histories of the other stacks within");
+    if is_doubt
+        && sim.log.notes().faults.contains_key("bucket slow")
+        && let Some(resource) = sim.aws.resources().get_mut(id)
+    {
+        resource.row.retained |= kinds::is_key(&resource.row.resource_type);
+    }
+}
