@@ -396,7 +396,7 @@ def test_what_a_failed_deployment_has_created_does_not_hold_the_old_log_group(ap
     stack.write(version=14)
     assert ebb("destroy", stack.name, "--yes").code == 0
     app.wait_for_keepers()
-    stack.rows = {}
+    group, stack.rows = stack.rows["ApiLogs"], {}
     seed.role(stack, "Role")
     seed.function(stack, "Api", "Role")
     seed.parameter(stack, "Link")
@@ -407,10 +407,22 @@ def test_what_a_failed_deployment_has_created_does_not_hold_the_old_log_group(ap
     segment["operations"][0] |= {"logicalId": "Link", **{field: link[field] for field in ("resourceType", "physicalId", "properties")}}
     segment["failedOperations"] = []
     app.put(f"cdkd/{stack.name}/{REGION}/rollback-journal.json", journal | {"stackName": stack.name})
+    child = seed.StackBuilder(app.emulator, f"{stack.name}~Child")
+    child.rows = {"Link": link}
+    of_parent = {"version": 14, "parentStack": stack.name, "parentLogicalId": "Child", "parentRegion": REGION}
+    child.write(**of_parent)
     run = write_script(ebb, stack.name)
     with aws_cli() as folder:
         stopped = ebb.having(PATH=f"{folder}:{ebb.program.parent}:/usr/bin:/bin").shell(run)
     assert stopped.code == 1 and "delete-log-group" in stopped.out
+
+    # A nested stack that has imported the group holds it.
+    child.rows = {"Imported": group}
+    child.write(**of_parent)
+    (script,) = ebb.home.glob("*.sh")
+    script.unlink()
+    write_script(ebb, stack.name)
+    assert "delete-log-group" not in script.read_text()
 
 
 def test_an_old_log_group_has_no_delete_while_ebb_may_not_read_other_stacks(app, ebb):

@@ -6,7 +6,10 @@ use ebb_engine::marks::holder::Gone;
 use ebb_engine::neighbours::Need;
 use ebb_engine::restore::ways_back::OldLogs;
 use ebb_engine::stored::list::List;
-use ebb_model::{Result, root_of};
+use ebb_model::cdkd::identity::identity_hashes;
+use ebb_model::cdkd::state::bare_row;
+use ebb_model::log_groups::LOG_GROUP;
+use ebb_model::{Result, root_of, text};
 use ebb_store::IndexedState;
 use ebb_store::cdkd::prefixes::AllStates;
 use ebb_store::cdkd::state_file::from_journal;
@@ -22,7 +25,7 @@ pub(super) async fn add_causes(groups: &mut [OldLogs], list: &List, at: Neighbou
     }
     let names = groups.iter().map(|logs| logs.name.as_str()).collect();
     let marked = ListedMarks::default().log_groups(at.bucket, at.run, names).await?;
-    let needed = needed_by_others(list, at).await;
+    let needed = needed_by_others(groups, list, at).await;
     for logs in groups.iter_mut().filter(|logs| logs.why_it_stays.is_none()) {
         logs.why_it_stays = match &needed {
             _ if marked.chosen.contains(&logs.name) => Some("someone has saved it".to_owned()),
@@ -34,23 +37,25 @@ pub(super) async fn add_causes(groups: &mut [OldLogs], list: &List, at: Neighbou
 }
 
 /// Why other stacks need the entries, by physical ID.
-async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap<String, String>> {
+async fn needed_by_others(groups: &[OldLogs], list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap<String, String>> {
     let mut around = Around::without_lists(at).await?;
     // A deployment that has failed at the group has already created resources that name it.
     let run = at.run;
     let is_own =
         |prefix: &str, stack: &str, region: &str| prefix == run.prefix && region == run.region && root_of(stack) == run.stack;
     let AllStates { states, journals, .. } = &mut around.states;
-    let is_own_state = |(prefix, IndexedState { listed, .. }): &(String, IndexedState)| {
+    let mut needed = BTreeMap::new();
+    let is_own_state = |(prefix, IndexedState { listed, .. }): &mut (String, IndexedState)| {
         is_own(prefix, &listed.stack, listed.region.as_deref().unwrap_or_default())
     };
-    // The caller knows only that the state with the function does not record the group. A second one of the tree may have imported it.
-    if states.iter().filter(|state| is_own_state(state)).count() == 1 {
-        states.retain(|state| !is_own_state(state));
+    for (_, own) in states.extract_if(.., is_own_state) {
+        // A nested stack may have imported a group.
+        for logs in groups.iter().filter(|logs| may_record(&own, &logs.name, &run.region)) {
+            needed.insert(logs.name.clone(), format!("the state of {} may record it", text::display(&own.listed.stack)));
+        }
     }
     journals.retain(|path| !from_journal::stack_at(path).is_some_and(|key| is_own(&key.prefix, &key.stack, &key.region)));
     let survey = Box::pin(survey_of(at, list, &around, None, &Gone::default())).await?;
-    let mut needed = BTreeMap::new();
     let Some(choice) = &survey.choice else { return Ok(needed) };
     let verdict = &survey.found.verdict;
     for (id, entry) in &choice.listed.entries {
@@ -61,4 +66,10 @@ async fn needed_by_others(list: &List, at: Neighbourhood<'_>) -> Result<BTreeMap
         needed.extend(why.map(|why| (entry.physical_id.clone(), why.clone())));
     }
     Ok(needed)
+}
+
+/// Says whether the state records the log group with this name, or Ebb cannot read it.
+fn may_record(state: &IndexedState, name: &str, region: &str) -> bool {
+    let identities = identity_hashes(&bare_row("", LOG_GROUP, name), region);
+    state.summary().is_none_or(|summary| summary.identities.iter().any(|hash| identities.contains(hash)))
 }
