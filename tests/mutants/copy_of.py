@@ -51,6 +51,10 @@ def link_dependencies(target: Path, mutants: Path) -> None:
                 _link(source, to)
             elif name.startswith("build") or not os.access(source, os.X_OK):  # the only programs of dependencies are build scripts
                 shutil.copy2(source, to)
+    # Cargo looks for the sources of a trimmed AWS client in its own target directory, and compiles the client again if they are missing.
+    for client in (target / "clients").glob("*@*"):
+        if not (mutants / "clients" / client.name).exists():
+            shutil.copytree(client, mutants / "clients" / client.name)
     for name in (".rustc_info.json", "CACHEDIR.TAG"):
         if (target / name).is_file() and not (mutants / name).exists():
             mutants.mkdir(exist_ok=True)

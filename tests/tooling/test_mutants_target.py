@@ -1,5 +1,6 @@
 """`make mutants` reuses the compiled dependencies, however Cargo arranges them."""
 
+import os
 import runpy
 from pathlib import Path
 
@@ -22,3 +23,14 @@ def test_only_the_dependencies_are_taken_over(tmp_path: Path, dependencies: set[
     link_dependencies(tmp_path, tmp_path / "mutants")
     place = tmp_path / "mutants/debug"
     assert {str(path.relative_to(place)) for path in place.rglob("*") if path.is_file()} == dependencies
+
+
+def test_the_sources_of_the_aws_clients_are_taken_over_with_their_times(tmp_path: Path) -> None:
+    """Cargo compiles a client again if one of its sources is missing, or is newer than its library."""
+    source = tmp_path / "clients/aws-sdk-ec2-1.294.0@8e154f0fee59a059/lib.rs"
+    source.parent.mkdir(parents=True)
+    source.touch()
+    os.utime(source, (0, 0))
+    for _ in range(2):
+        link_dependencies(tmp_path, tmp_path / "mutants")
+    assert (tmp_path / "mutants" / source.relative_to(tmp_path)).stat().st_mtime == 0
