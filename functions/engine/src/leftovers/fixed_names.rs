@@ -1,10 +1,10 @@
 //! Finds the retained resources whose names the next deployment of the stack will ask for again: those that are in the
 //! template. cdkd generates new names for each life of a stack.
 
-use ebb_model::message::Part;
 use ebb_model::cdkd::cloudformation_id::is_whole_address;
 use ebb_model::cdkd::state::{Origin, sets_name};
 use ebb_model::id::nesting;
+use ebb_model::message::Part;
 use ebb_model::{ResourceId, Row, StateDoc, text};
 
 use crate::RunRecord;
@@ -81,5 +81,6 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
         names.push(text::brief(nesting::logical_id_of(id), 40));
     }
     let listed = text::first(&names, MAX_NAMED, ", ");
-    (!names.is_empty()).then(|| format!("the next deployment will fail at the name of {listed}.{nested} {}", Part::SeeRestoreHelp))
+    (!names.is_empty())
+        .then(|| format!("the next deployment will fail at the name of {listed}.{nested} {}", Part::SeeRestoreHelp))
 }

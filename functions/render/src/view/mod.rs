@@ -10,10 +10,10 @@ mod teardown;
 #[cfg(test)]
 mod tests;
 
-use ebb_model::message::RestoreHelp;
 use ebb_api::outcome::Outcome;
 use ebb_model::RunResult;
 use ebb_model::cause::crash::Crash;
+use ebb_model::message::RestoreHelp;
 use ebb_model::message::with_flags;
 use ebb_model::text::sentence;
 pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};

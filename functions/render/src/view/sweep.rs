@@ -1,12 +1,12 @@
 //! The view of a sweep and of its plan.
 
-use ebb_model::message::RestoreHelp;
 use ebb_api::outcome::Outcome;
 use ebb_api::tone::Tone;
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::stuck;
 use ebb_engine::sweep::stuck::StuckLeftover;
 use ebb_engine::sweep::summary::{Counts, FinerCounts, Outlook, StackReport, SweepOutput, WarningGroup, need_attention};
+use ebb_model::message::RestoreHelp;
 use ebb_model::request::label;
 use ebb_model::text::count;
 use ebb_model::{RunResult, Scope, text};

@@ -1,7 +1,7 @@
 //! The warnings of a sweep: about its request, of its teardowns, and about its choice.
 
-use ebb_model::message::Part;
 use ebb_model::cause::warning::{Warning, WarningKind};
+use ebb_model::message::Part;
 use ebb_model::text::count;
 use ebb_model::text::fit::{More, fit, limit};
 use serde::{Deserialize, Serialize};

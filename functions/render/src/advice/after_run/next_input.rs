@@ -1,9 +1,9 @@
 //! Builds the input for the next teardown of a stack from the request of the last one.
 
-use ebb_model::message::Part;
 use ebb_engine::RunRecord;
 use ebb_engine::guardrails::DENIABLE;
 use ebb_engine::outcome::NextInput;
+use ebb_model::message::Part;
 use ebb_model::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
 use ebb_model::{Request, Run, RunResult, Scope, Target, WarningKind, text};
 
