@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ebb_tests::sim::lives::parts::{
-    bucket, custom_resource, database, emptier, function, glue_database, glue_table, key, nested_stack, record, role,
+    bucket, custom_resource, database, emptier, function, glue_database, glue_table, key, nested_stack, record, role, secret,
     security_group, table, topic, zone,
 };
 use ebb_tests::sim::lives::{Part, Story, saving_in};
@@ -478,6 +478,21 @@ fn the_plan_of_saved_leftovers_confirms_them_but_never_their_key() {
         story.delete_leftovers("Preview1", options);
         story.is_gone(&[&orders]);
         story.stays(&[&key]);
+    }
+}
+
+#[test]
+fn the_plan_of_saved_leftovers_confirms_no_password_that_a_leftover_of_another_stack_needs() {
+    for is_needed in [true, false] {
+        let (mut story, password) = (Story::default(), secret("Password").retained());
+        story.deploy("Preview1", &[&password]);
+        if is_needed {
+            leave(&mut story, "Other", &[&database("Db").password(&password).retained()]);
+        }
+        story.tear_down("Preview1", data());
+        story.retain("Preview1", &["Password"]);
+        let plan = story.delete_leftovers("Preview1", json!({"dryRun": true}));
+        assert_eq!(plan["choices"][0]["set"]["confirmResources"].is_null(), is_needed, "{plan}");
     }
 }
 
