@@ -13,8 +13,8 @@ use crate::stored::record::{Existence, LeftoversOfRun};
 use crate::{Node, RunRecord, Status};
 
 impl LeftoversOfRun {
-    /// Returns the ID that a resource of the run has in its list. A run with `onlyLeftovers` has other IDs, which mean nothing
-    /// to whoever reads a mark.
+    /// Returns the ID that a resource of the run has in its list. A run with `onlyLeftovers` calls `Shop/Orders`
+    /// `Shop/Orders@left-1a2b3c4d5e6f`. What the run stores for other stacks must have the plain ID, which people know.
     pub(crate) fn id_in_list<'a>(&'a self, id: &'a str) -> &'a str {
         self.entries.get(id).map_or(id, |entry| &entry.id)
     }
