@@ -128,7 +128,7 @@ def workflow_steps(repository: str, branch: str) -> list[str]:
     place = f"on the branch {branch} of {repository}. That must be its default branch" if repository else "on your repository's default branch"
     return [
         f"Save the workflow as .github/workflows/previews.yml {place}.",
-        ("Give the workflow that deploys previews the same line `concurrency`, without `cancel-in-progress`, and do not run it\n"
+        ("Give the workflow that deploys previews the line `concurrency: preview-${{ github.event.number }}`, and do not run it\n"
          f"for `closed`. Let it deploy all stacks of a preview each time. {GUIDE} says why."),
         "Run the new workflow by hand, in GitHub's tab Actions. Its summary says what would happen to each preview.",
         "If that is right, remove the line `dry-run`. The job then deletes closed previews with all their data. You cannot undo that.",

@@ -21,10 +21,10 @@ class _Text(Template):
 # https://docs.github.com/en/code-security/dependabot/working-with-dependabot/troubleshooting-dependabot-on-github-actions
 _WORKFLOW = _Text("""\
 on:
-  pull_request: {types: [closed]}
+  pull_request: {types: [closed, reopened]}
   schedule: [{cron: "17 3 * * *"}]
   workflow_dispatch:
-concurrency: {group: "preview-${{ github.event.number || 'all' }}"}
+concurrency: {group: "preview-${{ github.event.number || 'all' }}${{ github.event.action == 'reopened' && '-report' || '' }}"}
 permissions: {id-token: write, pull-requests: write}
 jobs:
   teardown:

@@ -23,6 +23,8 @@ const cases = [
   { name: "pull_request", event: closed(42, null), runs: "false", group: "preview-42" },
   { name: "pull_request", event: closed(42, repository), actor: "dependabot[bot]", runs: "false", group: "preview-42" },
   { name: "pull_request_target", event: closed(42, "ana/shop"), runs: "true", group: "preview-42" },
+  // In the group of the deployment that the same event starts, GitHub could cancel that one for it.
+  { name: "pull_request", event: { ...closed(42, repository), action: "reopened" }, runs: "true", group: "preview-42-report" },
   { name: "schedule", event: { schedule: workflow.on.schedule[0].cron }, runs: "true", group: "preview-all" },
   { name: "workflow_dispatch", event: { ref: "refs/heads/main", inputs: null }, runs: "true", group: "preview-all" },
 ];

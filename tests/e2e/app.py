@@ -102,6 +102,13 @@ class App:
 
         until(are_settled)
 
+    def wait_for_mails(self) -> None:
+        """Wait until the runs that have ended have sent their mails."""
+        self.wait_for_keepers()
+        for mail in self.emulator.executions(self.outputs["NotifyStateMachineArn"]):
+            if mail["status"] == "RUNNING":
+                self.emulator.wait(mail["executionArn"])
+
     def wait_for_segments(self, execution: str) -> None:
         """Wait until the segments of a teardown have ended. On the emulator, they continue when it is stopped."""
         for segment in self.emulator.executions(self.outputs["SegmentStateMachineArn"]):

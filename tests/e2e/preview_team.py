@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import itertools
 from collections.abc import Iterator
 from concurrent.futures import Future
@@ -73,6 +74,22 @@ def new_team(app: App, folder: Path, name: str, repository: str = REPOSITORY, **
     folder.mkdir(exist_ok=True)
     with GitHub(repository=repository, repository_id=next(_REPOSITORY_IDS)) as github:
         yield Team(app, github, folder, name, inputs)
+
+
+class DeployedStack(seed.StackBuilder):
+    """Its names have the hash with which cdkd shows that it has generated them, so `delete-everything` has its proof without events.
+
+    https://github.com/go-to-k/cdkd/blob/v0.390.2/src/provisioning/resource-name/generate.ts
+    """
+
+    _INSTANCE = "372a6df8-1187-4047-877b-3f7942edf115"
+
+    def named(self, logical: str) -> str:
+        digest = hashlib.sha256(f"{self._INSTANCE}\0{logical}".encode()).hexdigest()
+        return f"{self.name}-{logical}-{digest[:12]}"
+
+    def write(self, *where: str, **fields: Any) -> str:
+        return super().write(*where, **{"stackInstanceId": self._INSTANCE} | fields)
 
 
 def ago(days: float) -> datetime:

@@ -41,10 +41,11 @@ def with_todays_table_ids(app, body):
     return body
 
 
-def replay(app, history, stack, seconds_ago=0):
-    """The history gets the name `stack`, and its events and its lock are as old as given. Returns the IDs of its keys."""
+def replay(app, history, stack, seconds_ago=0, cdkd=""):
+    """The history gets the name `stack`, and its events and its lock are as old as given. `cdkd` is the folder of a later version.
+    Returns the IDs of its keys."""
     def read(suffix):
-        return (FOLDER / f"{history}{suffix}").read_text().replace(history.title().replace("-", ""), stack)
+        return (FOLDER / cdkd / f"{history}{suffix}").read_text().replace(history.title().replace("-", ""), stack)
 
     resources = json.loads(read(".aws.json"))
     ids = {resource["id"]: create(app, resource) for resource in resources}

@@ -48,7 +48,7 @@ def called(noting):
 @pytest.mark.parametrize(("event", "action", "number"), [
     ("pull_request", "closed", ["--number=42"]), ("pull_request_target", "closed", ["--number=42"]), ("schedule", None, []),
     ("workflow_dispatch", None, []),
-    ("pull_request", "synchronize", None), ("pull_request_target", "reopened", None), ("push", None, None), ("issue_comment", "closed", None),
+    ("pull_request", "synchronize", None), ("pull_request_target", "opened", None), ("push", None, None), ("issue_comment", "closed", None),
 ])
 def test_the_event_says_which_previews_the_job_is_for(github, noting, event, action, number):
     (noting.home / "event.json").write_text(json.dumps({"action": action, "number": 42, "pull_request": {"number": 42}}))

@@ -10,7 +10,7 @@ import pytest
 from app import REGION, App
 from emulator import Emulator, seed, until
 from emulator.backdating import backdated
-from preview_team import exist, new_team
+from preview_team import DeployedStack, exist, new_team
 from recorded_history import replay
 from reference_preview import days_ago, deploy_platform, deploy_preview
 
@@ -38,7 +38,7 @@ def merged_team(app, folder, name):
 
 
 def with_retained_tables(team, suffix, *tables, days=2, protected=False):
-    stack = seed.StackBuilder(team.app.emulator, f"{team.name}-pr-{suffix}")
+    stack = DeployedStack(team.app.emulator, f"{team.name}-pr-{suffix}")
     with backdated(stack.client("dynamodb"), days_ago(days)):
         for table in tables:
             seed.table(stack, table, protected=protected, deletionPolicy="Retain")

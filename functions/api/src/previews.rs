@@ -31,7 +31,7 @@ pub struct Wanted {
 pub enum WithLeftovers {
     #[default]
     None,
-    /// Without the lists of which everything stays on purpose. Each old preview can have one, and needs no question to GitHub.
+    /// Without the lists in which nothing can change. Each old preview can have one, and needs no question to GitHub.
     Unsettled,
     All,
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ebb_model::aws::Span;
+use ebb_model::cdkd::history::Made;
 use ebb_model::cdkd::state::{Proof, Remnant, bare_row};
 use ebb_model::json::is_default;
 use ebb_model::provider::blockers::Findings;
@@ -119,6 +120,14 @@ pub struct Task {
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
     #[serde(default, skip_serializing_if = "is_default")]
     pub own_since: Instant,
+    /// The check must prove that a deployment of the preview has made the resource. A leftover has that order in its entry.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_proof: bool,
+    /// What cdkd's files contribute to that proof.
+    pub made: Option<Made>,
+    /// For data in a run with `madeWithin`: the other accounts with which its template shares it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub admitted: Vec<String>,
     /// For a group of DNS records in a retained zone: the positions of the records that stay with it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub staying_records: Vec<usize>,

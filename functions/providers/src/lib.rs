@@ -144,6 +144,12 @@ impl Provider for Providers {
         services::leftovers::standing(resource, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
+    async fn shared_with(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Vec<String>, DeleteError> {
+        self.check_location(resource, ctx)?;
+        let cx = self.cx(resource, ctx);
+        services::leftovers::sharing::other_accounts(resource, &cx).await.map_err(|error| classified(error, cx.known))
+    }
+
     async fn in_cloudformation(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ebb_engine::previews::records::{self, Records};
+use ebb_engine::previews::records::{self, Record, Records};
 use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
 use ebb_model::pull_request::Repository;
 use ebb_model::time::days;
-use ebb_model::{Bucket, Clock, Result, RunError, RunResult, StackKey, root_of};
+use ebb_model::{Bucket, Clock, Result, Run, RunError, RunResult, StackKey, root_of};
 
 use crate::bucket::if_unchanged::{Edit, Update};
 use crate::cdkd::state_file::from_journal;
@@ -21,6 +21,15 @@ pub async fn read_all(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<Records>>
 pub async fn read(bucket: &dyn Bucket, key: String) -> Result<Option<Records>> {
     let Some(object) = bucket.get(&key).await? else { return Ok(None) };
     Records::parse(&key, &object.body).map(Some)
+}
+
+/// Reads the latest record of the pull request whose preview the run deletes. `None` for any other run.
+pub async fn record_for(bucket: &dyn Bucket, run: &Run) -> Result<Option<Record>> {
+    let Some(pull) = run.options.pull_request else { return Ok(None) };
+    let Some(records) = read(bucket, records::key(&run.prefix, pull.repository)).await? else { return Ok(None) };
+    let stack = run.key().stack_ref();
+    let own = records.previews.into_iter().filter(|record| record.number == pull.number && record.covers(&stack));
+    Ok(own.max_by_key(|record| record.seen_at))
 }
 
 /// Returns the keys of the repositories' objects. Those of a longer prefix are in a folder below.

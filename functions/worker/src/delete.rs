@@ -1,19 +1,19 @@
 //! Runs one task. [`Job::steps`] lists the steps: read the lock and the resource, make the checks that can stop a delete, and then
 //! delete. Until the last step, the provider works behind a read-only fence, so no check can change anything in AWS.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_api::payload::DeleteRequest;
 use ebb_engine::task::OwnerQuestion;
-use ebb_engine::{Node, Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
+use ebb_engine::{Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
 use ebb_model::cdkd::state::{Origin, Schemas, record_set_group};
 use ebb_model::provider::blockers::Checked;
 use ebb_model::{
     Bucket, CallbackContext, Code, Context, Fence, Instant, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
 };
 use ebb_providers::with_fence;
-use ebb_store::marks::retained::is_saved_meanwhile;
 
 use crate::fence::{LockFence, ReadOnly};
 use crate::holders::Holders;
@@ -22,7 +22,7 @@ use crate::older_cdkd::taken_over;
 use crate::outcome::{after, preflight_result, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
-use crate::{Deps, cloudformation, key_use, leftover, protect_tag, row};
+use crate::{Deps, cloudformation, key_use, leftover, made_within, objections, protect_tag, row};
 
 /// `Err` has the result of a task that ends with this step.
 type Attempt<T> = Result<T, Box<TaskResult>>;
@@ -105,7 +105,7 @@ impl Job<'_> {
             (Some(stop), ended) => preflight_result(ended.unwrap_or_else(|| self.blank()), &resource, stop),
             (None, Some(ended)) => ended,
             (None, None) => {
-                self.check_saving(&row, &*bucket).await?;
+                let task = &*self.after_objections(&row, &*bucket).await?;
                 let mut result =
                     Polling { task, subject, fence, is_read_only: self.is_read_only(), started }.delete(self.blank()).await;
                 if result.outcome == TaskOutcome::Deleted && !task.staying_records.is_empty() {
@@ -134,12 +134,13 @@ impl Job<'_> {
         let checks = async {
             self.check_leftover(subject, row, &**bucket).await?;
             // All of these only read, so they run side by side. The first of them that ends the task decides.
-            let (tag, age, guards) = tokio::join!(
+            let (tag, origin, age, guards) = tokio::join!(
                 Box::pin(self.check_protect_tag(subject)),
+                Box::pin(self.check_origin(subject)),
                 Box::pin(self.check_age_of_objects(subject)),
                 Box::pin(self.check_guards_and_blockers(subject)),
             );
-            tag.and(age).and(guards)
+            tag.and(origin).and(age).and(guards)
         };
         let Err(result) = checks.await else { return Ok(()) };
         if task.asks_for_key_use && result.outcome == TaskOutcome::Checked(Preflight::Clear) {
@@ -161,19 +162,20 @@ impl Job<'_> {
         with_fence(Arc::new(ReadOnly), Box::pin(cloudformation::ask(subject, row, &self.task.may_empty))).await
     }
 
-    /// Fails the task before its first call if someone has saved the resource's data since the run began. A saving counts until
-    /// the delete begins. A failure also stops the deletes of all that the data needs, such as its key, and the next teardown
-    /// retains both.
-    async fn check_saving(&self, row: &Row, bucket: &dyn Bucket) -> Attempt<()> {
-        if self.is_read_only() || !self.task.callback_context.is_empty() {
-            return Ok(());
+    /// Returns the task, which fails in place of its delete if someone has objected to that. It still undoes what earlier calls
+    /// have changed, such as the deletion protection. A failure also stops the deletes of all that the data needs, such as its key.
+    async fn after_objections(&self, row: &Row, bucket: &dyn Bucket) -> Attempt<Cow<'_, Task>> {
+        let context = &self.task.callback_context;
+        let mut task = Cow::Borrowed(self.task);
+        // Once AWS has the request, the delete continues whatever Ebb says.
+        if self.is_read_only() || context.requested_at.is_some() || context.failure.is_some() {
+            return Ok(task);
         }
-        let node = Node::new(&self.key.stack, row.clone());
-        if !is_saved_meanwhile(bucket, self.run, &node).await.map_err(|error| self.unavailable(&error))? {
-            return Ok(());
+        let found = objections::find(bucket, &*self.deps.services.clock, self.run, &self.key.stack, row).await;
+        if let Some(objection) = found.map_err(|error| self.unavailable(&error))? {
+            task.to_mut().callback_context.fail(objection);
         }
-        let why = "someone has saved its data since this teardown began. Start the teardown again, which then retains the data";
-        Err(Box::new(TaskResult { outcome: TaskOutcome::Failed, ..self.blank() }.because(Code::RetainedByRequest, why)))
+        Ok(task)
     }
 
     /// Says whether the task only checks, and so may change nothing in AWS.
@@ -252,7 +254,8 @@ impl Job<'_> {
             return Ok(());
         }
         let Subject { provider, resource, ctx } = subject;
-        let check = leftover::Check { provider, bucket, ctx: &ctx, guardrails: &self.deps.guardrails };
+        let check =
+            leftover::Check { provider, bucket, ctx: &ctx, guardrails: &self.deps.guardrails, admitted: &self.task.admitted };
         match with_fence(Arc::new(ReadOnly), Box::pin(check.judge(resource))).await {
             Some(leftover::Stop { preflight, is_adopted }) => {
                 Err(Box::new(TaskResult { is_adopted, ..preflight_result(self.blank(), resource, preflight) }))
@@ -274,6 +277,21 @@ impl Job<'_> {
             Some(stop) => Err(Box::new(protect_tag::instead_of_delete(self.blank(), resource, stop))),
             None => Ok(()),
         }
+    }
+
+    /// Ends the task if `delete-everything` may not delete this resource of a state, or if AWS cannot tell.
+    async fn check_origin(&self, subject: Subject<'_>) -> Attempt<()> {
+        let Job { run, task, .. } = *self;
+        let Some(within) = run.options.made_within.filter(|_| task.needs_proof && self.is_with_check()) else { return Ok(()) };
+        let questions = async {
+            tokio::join!(made_within::doubt(subject, task.made, within), made_within::set_by_hand(subject, &task.admitted))
+        };
+        let stop = match with_fence(Arc::new(ReadOnly), questions).await {
+            (Ok(Some(stays)), _) | (_, Ok(Some(stays))) => Preflight::Refuses { reason: stays.code, message: stays.why },
+            (Err(error), _) | (_, Err(error)) => delete::after_error(error),
+            (Ok(None), Ok(None)) => Preflight::Clear,
+        };
+        if stop == Preflight::Clear { Ok(()) } else { Err(Box::new(preflight_result(self.blank(), subject.resource, stop))) }
     }
 
     /// Ends a preflight check if the bucket or one of its objects is older than the stack, or if AWS cannot tell.

@@ -18,6 +18,7 @@ use ebb_providers::with_fence;
 use ebb_store::leftovers;
 use ebb_store::leftovers::saved_rows;
 
+use crate::delete::Subject;
 use crate::fence::ReadOnly;
 use crate::made_within;
 use crate::outcome::unavailable;
@@ -90,6 +91,8 @@ pub(crate) struct Check<'a> {
     pub(crate) bucket: &'a dyn Bucket,
     pub(crate) ctx: &'a Context<'a>,
     pub(crate) guardrails: &'a Guardrails,
+    /// See [`Task::admitted`].
+    pub(crate) admitted: &'a [String],
 }
 
 /// Why a leftover must not be deleted, or need not.
@@ -141,19 +144,30 @@ impl Check<'_> {
         self.judge_origin(resource, found.as_ref(), whole.as_ref()).await.map(Stop::from)
     }
 
-    /// Stops the delete in a run with `madeWithin`, unless AWS agrees that the leftover was made within its dates. For a part,
-    /// the `whole` decides as long as it exists.
+    /// Stops the delete in a run with `madeWithin`, unless AWS agrees that the leftover was made within its dates, and no person has
+    /// protected it. For a part, the `whole` decides about the dates as long as it exists.
     async fn judge_origin(self, resource: &Resource, found: Option<&Leftover>, whole: Option<&Resource>) -> Option<Preflight> {
         let within = self.ctx.run.options.made_within?;
         let Some(found) = found else { return Some(stays(WhyEntryStays::unproven_origin("its entry has left the list"))) };
+        let subject = |resource| Subject { provider: self.provider, resource, ctx: *self.ctx };
+        let mut answer = Ok(None);
         for (resource, entry) in whole.zip(found.whole.as_ref()).into_iter().chain([(resource, &found.entry)]) {
-            match made_within::doubt(self.provider, resource, self.ctx, entry, within).await {
-                Ok(doubt) => return doubt.map(stays),
-                Err(error) if error.kind == ErrorKind::AlreadyGone => {}
-                Err(error) => return Some(unasked(error)),
+            answer = match entry.needs_proof(within) {
+                true => made_within::doubt(subject(resource), entry.made_within(within), within).await,
+                false => Ok(None),
+            };
+            if !answer.as_ref().is_err_and(|error| error.kind == ErrorKind::AlreadyGone) {
+                break;
             }
         }
-        Some(gone())
+        if answer == Ok(None) && !found.entry.is_copy() {
+            answer = made_within::set_by_hand(subject(resource), self.admitted).await;
+        }
+        match answer {
+            Ok(why) => why.map(stays),
+            Err(error) if error.kind == ErrorKind::AlreadyGone => Some(gone()),
+            Err(error) => Some(unasked(error)),
+        }
     }
 
     /// Stops the delete if the resource with the leftover's name is newer than its record, is gone, or cannot be read. Every

@@ -6,6 +6,8 @@
 //! | `delete`, `polling` | the steps of one task, and the last of them, which calls the provider's delete |
 //! | `check_all` | all checks of a wave in one call |
 //! | `row`, `leftover` | how a task reads its resource from the state, or from the list of leftovers |
+//! | `objections` | whether someone has saved the data, kept the stack or reopened its pull request meanwhile |
+//! | `made_within` | whether `delete-everything` may delete the resource |
 //! | `fence` | whether the lock still allows a changing call |
 //! | `protect_tag` | whether a container has the protect tag in AWS |
 //! | `cloudformation` | whether CloudFormation owns the data |
@@ -27,6 +29,7 @@ mod inventory;
 mod key_use;
 mod leftover;
 mod made_within;
+mod objections;
 mod older_cdkd;
 mod other_copies;
 mod outcome;

@@ -99,6 +99,7 @@ fn case(code: Code) -> Case {
         Code::NotEmpty => Lasting(|| troubled("AWS::Timestream::Database", Trouble::Refuses(Code::NotEmpty, |_, _| false))),
         Code::NotReleased => Passing(fails!(NotReleased)),
         Code::NotInPlan => NeverLeft("only a run with `plan` leaves it; the planner's tests of plans follow the way out"),
+        Code::Objected => Passing(fails!(Objected)),
         Code::OwnResource => OnlyRefused("a run that deleted a part of Ebb would stop and keep its lock", || {
             stack(row("AWS::Lambda::Function", json!({"properties": {"FunctionName": "ebb-worker"}})))
         }),
@@ -126,7 +127,7 @@ fn case(code: Code) -> Case {
             app
         }),
         Code::Unproven => Doubtful(unproven),
-        Code::UnprovenOrigin => NeverLeft("only a run for leftovers has it, and no stack ends with such a run"),
+        Code::SetByHand | Code::UnprovenOrigin => NeverLeft("the resource is retained, and so does not keep its stack"),
         Code::WorkerCrashed => Passing(|| troubled(QUEUE, Trouble::Crashes)),
         Code::WorkerNotStarted => NeverLeft("Ebb tries again, until the resource has NotChecked or ResourceTimeout"),
         Code::WrongAccount => Lasting(fails!(WrongAccount)),

@@ -41,7 +41,7 @@ def _check(inputs: Inputs) -> None:
 
 
 def _closed_number() -> int | None:
-    """The pull request whose close has started the job. None if a schedule or a person has started it, for all previews.
+    """The pull request whose close or reopening has started the job. None if a schedule or a person has started it, for all previews.
 
     https://docs.github.com/en/actions/reference/workflows-and-actions/variables
     """
@@ -50,11 +50,11 @@ def _closed_number() -> int | None:
         return None
     if name in ("pull_request", "pull_request_target"):
         event = json.loads(Path(os.environ["GITHUB_EVENT_PATH"]).read_text(encoding="utf-8"))
-        if event.get("action") == "closed":
+        if event.get("action") in ("closed", "reopened"):
             return int(event["pull_request"]["number"])
         name += f" with the type {event.get('action')}"
     raise InputError(f"The input previews does not work with the event {name}. Start the job with pull_request or pull_request_target "
-                     "and the type closed, with schedule, or with workflow_dispatch. For other events, name the stacks in the input stack.")
+                     "and the type closed or reopened, with schedule, or with workflow_dispatch. For other events, name the stacks in the input stack.")
 
 
 def _command(inputs: Inputs, number: int | None) -> list[str]:

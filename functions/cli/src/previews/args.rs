@@ -8,7 +8,7 @@ use ebb_engine::previews::next::{Mode, Orders};
 use ebb_github::{DEFAULT_API_URL, GitHub, Settings};
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
-use ebb_model::{Instant, Options, text};
+use ebb_model::{Options, text};
 
 use crate::args::StackFlags;
 use crate::clock::RealClock;
@@ -63,8 +63,8 @@ pub(super) struct DeleteArgs {
     /// With --number: succeed if the preview is already gone
     #[arg(long)]
     pub(super) if_exists: bool,
-    /// Delete all that a preview has made, also retained data, protected resources and orphans, without final snapshots. The
-    /// parameter AllowDeleteRetained must name its stacks
+    /// Delete all that a preview has made, also retained data, orphans and what its template protects, without final snapshots.
+    /// The parameter AllowDeleteRetained must name its stacks
     #[arg(long, help_heading = ALLOWS)]
     pub(super) delete_everything: bool,
     /// Also delete contents, such as a bucket's objects. Tables and databases are deleted with their contents even without it
@@ -76,7 +76,8 @@ pub(super) struct DeleteArgs {
     /// Also delete the log groups that AWS made for the deleted resources
     #[arg(long, help_heading = ALLOWS)]
     delete_logs: bool,
-    /// Switch deletion protection off, right before each delete. Also delete a stack with terminationProtection
+    /// Switch deletion protection off right before each delete, even if a person has set it. Also delete a stack with
+    /// terminationProtection
     #[arg(long, help_heading = ALLOWS)]
     pub(super) remove_protection: bool,
     /// With --number: how long to wait while a deployment holds a lock: seconds, or a time such as 10m
@@ -154,14 +155,15 @@ impl DeleteArgs {
         Ok(Options { lock_wait: self.lock_wait, ..self.options() }.check()?)
     }
 
-    /// The options of the teardowns. These wait for no lock, because they would then delete on an old answer of GitHub.
+    /// The options of the teardowns. These wait for no lock, because they would then delete on an old answer of GitHub. For
+    /// `--delete-everything`, the sweep adds the dates, and the removal of each protection that a template has set.
     pub(super) fn options(&self) -> Options {
         let everything = self.delete_everything;
         Options {
             delete_data: self.delete_data || everything,
             delete_retained: self.delete_retained || everything,
             delete_logs: self.delete_logs || everything,
-            remove_protection: self.remove_protection || everything,
+            remove_protection: self.remove_protection,
             skip_final_snapshot: everything,
             ..Options::default()
         }
@@ -174,10 +176,7 @@ impl DeleteArgs {
     /// Returns every option that a teardown of this run can have, for the parameter `DenyOptions`.
     pub(super) fn implied_options(&self) -> Options {
         match self.delete_everything {
-            true => Options {
-                made_within: Some(MadeWithin { from: Instant::EPOCH, until: Instant::EPOCH }),
-                ..self.options_for_leftovers()
-            },
+            true => Options { made_within: Some(MadeWithin::NEVER), remove_protection: true, ..self.options_for_leftovers() },
             false => self.options(),
         }
     }

@@ -123,6 +123,7 @@ impl Job<'_> {
         if !self.deletes_everything() {
             for list in &mut preview.leftovers {
                 (list.lock, list.keep) = (None, None);
+                list.pushes.clear();
             }
         }
         let terms = Terms { grace: self.which.grace, ..Terms::default() };
@@ -137,13 +138,13 @@ impl Job<'_> {
         let record = own.and_then(|own| own.find(&self.scope, number));
         case.was_seen_closed = record.is_some_and(|record| record.state.closed_at().is_some());
         let is_night = self.delete.is_some() && self.which.number.is_none();
-        case.expects_night = is_night || own.is_some_and(|own| own.expects_night(&self.scope, now));
+        case.expects_night = is_night || own.is_none_or(|own| own.expects_night(&self.scope, now));
         case.terms.open_elsewhere = open_elsewhere(all, repository, &case.preview.names(), now);
         if case.has_later_pushes() {
             match self.github.times_with_label(number).await {
                 Ok(labels) => case.terms.labels = labels,
                 // A repository without issues has no events. No deployment then counts as one under the label.
-                Err(error) if error.is_not_found() => {}
+                Err(NoAnswer::NotFound { .. } | NoAnswer::Unexpected { status: 410 }) => {}
                 Err(error) => case.answer = Some(Err(error)),
             }
         }
@@ -156,7 +157,15 @@ impl Job<'_> {
         if numbers.is_empty() {
             return Ok(());
         }
-        let listing = self.list(Some(numbers), Wanted { with_all_pushes: true, ..Wanted::default() }).await?;
+        let wanted = Wanted { with_all_pushes: true, leftovers: self.first_leftovers(), ..Wanted::default() };
+        let listing = self.list(Some(numbers), wanted).await?;
+        for found in listing.previews.iter().flat_map(|preview| &preview.leftovers) {
+            let lists = cases.iter_mut().flat_map(|case| &mut case.preview.leftovers);
+            for list in lists.filter(|list| list.stack == found.stack) {
+                let last = list.pushes.last().copied();
+                list.pushes.extend(found.pushes.iter().filter(|push| Some(**push) <= last));
+            }
+        }
         let found = Vec::from_iter(listing.previews.iter().flat_map(|preview| &preview.stacks));
         for stack in cases.iter_mut().flat_map(|case| &mut case.preview.stacks) {
             if let Some(found) = found.iter().find(|found| found.stack == stack.stack) {

@@ -142,6 +142,10 @@ impl Job<'_> {
         self.orders.get().deletes_everything
     }
 
+    fn is_stopped(&self) -> bool {
+        self.orders.get().is_stopped
+    }
+
     fn warn(&self, warning: String) {
         let mut warnings = self.warnings.borrow_mut();
         if !warnings.contains(&warning) {

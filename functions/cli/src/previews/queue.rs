@@ -77,7 +77,11 @@ impl Job<'_> {
         let wanted = Wanted { leftovers: WithLeftovers::All, made_within, ..Wanted::default() };
         for found in self.list(Some(numbers), wanted).await?.previews {
             if let Some(work) = works.iter_mut().find(|work| work.number() == found.number) {
-                work.case.preview.leftovers = found.leftovers;
+                // The earlier answer also has the pushes before the last.
+                let earlier = std::mem::replace(&mut work.case.preview.leftovers, found.leftovers);
+                for list in &mut work.case.preview.leftovers {
+                    list.pushes.extend(earlier.iter().filter(|old| old.stack == list.stack).flat_map(|old| &old.pushes));
+                }
             }
         }
         Ok(())
@@ -123,8 +127,11 @@ impl Back {
 
 impl Queue<'_> {
     /// Finds the next step of each preview, and tells Ebb and GitHub of those that have ended.
-    fn take_back(&mut self, Back { going_on, mut ended, .. }: Back) {
+    fn take_back(&mut self, Back { mut going_on, mut ended, .. }: Back) {
         let job = self.job;
+        if job.is_stopped() {
+            going_on.extend(self.waiting.drain(..).map(|(_, work)| work));
+        }
         for work in going_on {
             self.in_sweeps.remove(&work.number());
             match job.next(&work) {

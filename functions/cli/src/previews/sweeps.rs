@@ -4,12 +4,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ebb_api::query::{PlannedStacks, Question};
 use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, JudgedStack, sweep_name};
+use ebb_engine::previews::next::Orders;
 use ebb_engine::previews::progress::Step;
 use ebb_engine::sweep::Select;
-use ebb_engine::sweep::summary::SweepOutput;
+use ebb_engine::sweep::summary::{StackReport, SweepOutput};
 use ebb_model::request::json::set;
-use ebb_model::{Instant, Request, StackRef, text};
+use ebb_model::{Instant, Request, RunResult, StackRef, run_id, text};
 use ebb_render::advice::sweep::Commands;
 use ebb_render::previews::Swept;
 use futures::{StreamExt, stream};
@@ -22,7 +24,7 @@ use super::work::Work;
 use crate::app::Machine;
 use crate::clock;
 use crate::error::{Error, Result};
-use crate::executions::Execution;
+use crate::executions::{Execution, describe};
 use crate::screen::GoesOn;
 
 pub(super) const ASK_EVERY: Duration = Duration::from_secs(30);
@@ -45,7 +47,8 @@ impl Job<'_> {
             work.case.answer = Some(self.ask_github(work.number()).await);
             work.is_stored = false;
         }
-        let (mut works, others): (Vec<Work>, Vec<Work>) = works.into_iter().partition(|work| work.case.is_due());
+        let (mut works, others): (Vec<Work>, Vec<Work>) =
+            works.into_iter().partition(|work| work.case.is_due() && !self.is_stopped());
         let mut back = match self.run_sweep(step, &mut works, plan).await {
             Err(error) => Back::failed(works, &error),
             Ok(()) if self.is_real() && !works.is_empty() => self.see_again(works).await,
@@ -78,6 +81,11 @@ impl Job<'_> {
         let ended = execution.wait::<SweepOutput>(self.app, ask_again).await?;
         self.screen.goes_on_for(execution.name(), None);
         let mut output = if self.is_real() { ended.output } else { ended.into_plan()?.output };
+        let mut planned = Vec::new();
+        if output.result == RunResult::Interrupted {
+            self.orders.update(|orders| Orders { is_stopped: true, ..orders });
+            planned = self.planned_by(&execution, &request).await;
+        }
         if let Err(error) = crate::sweep::confirm::complete(&mut output, &request, self.app).await {
             // A plan without all of its stacks must not get a yes. After a real run, the next look shows what is left.
             if !self.is_real() {
@@ -89,7 +97,8 @@ impl Job<'_> {
         for work in works {
             let stacks = self.to_sweep(step, work).into_iter().map(|one| StackRef { stack: one.stack, region: one.region });
             let stacks = BTreeSet::from_iter(stacks);
-            let swept = Swept::for_stacks(&output, &stacks, commands.as_ref());
+            let mut swept = Swept::for_stacks(&output, &stacks, commands.as_ref());
+            swept.note_stopped(&planned, &stacks);
             work.note(step, output.end_for(&stacks), swept, &execution.arn, output.plan.as_deref());
         }
         if !self.deletes_everything() {
@@ -98,9 +107,19 @@ impl Job<'_> {
         Ok(())
     }
 
-    /// An answer that does not arrive or is not stored grows old, and the sweep then starts no stack of that preview.
+    /// Returns the stacks that a stopped sweep had chosen. There are none if it was stopped before that, or if Ebb does not answer.
+    async fn planned_by(&self, sweep: &Execution, request: &Value) -> Vec<StackReport> {
+        // Its ID has its start by the clock of Step Functions.
+        let Ok(Some(described)) = describe(self.app, &sweep.arn).await else { return Vec::new() };
+        let sweep_id = run_id(&described.arn, described.started_at);
+        let planned = self.app.ask::<PlannedStacks>(&Question::SweepPlan { input: request.to_string(), sweep_id }).await;
+        planned.map(|planned| planned.stacks).unwrap_or_default()
+    }
+
+    /// An answer that does not arrive or is not stored grows old, and the sweep then starts no stack of that preview. That also ends
+    /// the run's other sweeps after a stop.
     async fn ask_again(&self, works: &mut [Work]) {
-        if !self.is_real() {
+        if !self.is_real() || self.is_stopped() {
             return;
         }
         let asks = Vec::from_iter(works.iter().map(|work| self.ask_github(work.number())));

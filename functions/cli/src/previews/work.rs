@@ -153,6 +153,7 @@ impl Job<'_> {
             End::TooLarge => words.too_large(preview.stacks.len(), self.orders.get().max_stacks),
             End::Stays(stay) => words.stays_in_part(words.stays(&stay, preview, work.case.expects_night), deleted),
             End::Reopened => words.reopened(preview, deleted, &work.swept),
+            End::Stopped => words.stopped(judged.is_some(), deleted, &work.swept),
             End::Deleted => words.deleted(&work.swept),
             End::WouldDeleteEverything => words.would_delete_everything(),
             End::WithLeftovers { has_deleted } => words.with_leftovers(preview, &work.swept, has_deleted),

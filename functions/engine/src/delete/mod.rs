@@ -1,11 +1,13 @@
 //! Calls a provider, and does what is the same for every resource type: it retries errors that can pass until their time
 //! limit, and it switches deletion protection off only for the delete.
 
+mod by_hand;
 mod options;
 mod started_cluster;
 
 use std::time::Duration;
 
+pub use by_hand::yields_to_protection;
 use ebb_catalog::{Guard, registry};
 use ebb_model::provider::blockers::Checked;
 use ebb_model::provider::denial;
@@ -121,6 +123,10 @@ impl Call<'_> {
             return Ok(None);
         }
         let Some(was) = provider.protection(resource, ctx).await? else { return Ok(None) };
+        // Someone has switched it on since the check.
+        if yields_to_protection(resource, ctx.run) {
+            return Err(DeleteError::fatal(Code::Protected, PROTECTION_IS_ON));
+        }
         if ctx.protection_stays {
             return Err(DeleteError::fatal(Code::NotInPlan, Beyond::Effect(Effect::Unprotected).refusal()));
         }

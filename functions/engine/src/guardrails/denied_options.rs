@@ -130,10 +130,8 @@ mod tests {
     }
 
     #[test]
-    fn made_within_needs_only_leftovers_and_counts_as_a_confirmation() {
-        let mut input = json!({"stack": "S", "confirm": "S", "madeWithin": {"from": 1, "until": 2}});
-        assert!(Request::parse(&input.to_string()).unwrap_err().message.contains("works only with `onlyLeftovers`"));
-        input["onlyLeftovers"] = true.into();
+    fn made_within_counts_as_a_confirmation() {
+        let input = json!({"stack": "S", "confirm": "S", "madeWithin": {"from": 1, "until": 2}});
         let request = Request::parse(&input.to_string()).unwrap();
         assert_eq!(request.to_json(), input);
         let check = |denied| guardrails(&[("EBB_DENY_OPTIONS", denied)]).unwrap().check_request(&request, "123456789012");

@@ -247,7 +247,7 @@ impl Guardrails {
         names(&self.delete_retained, stack) || self.is_preview(stack)
     }
 
-    fn is_preview(&self, stack: &str) -> bool {
+    pub(crate) fn is_preview(&self, stack: &str) -> bool {
         !self.previews.numbers(stack).is_empty()
     }
 

@@ -112,9 +112,9 @@ impl Entry {
     }
 
     /// Says whether the leftover is a bucket that was older than its stack. The other orphans that a person can confirm were
-    /// candidates.
+    /// candidates, or `delete-everything` has spared them.
     pub(crate) fn is_taken_over(&self) -> bool {
-        self.is_confirmable_orphan() && !self.facts.was_candidate
+        self.is_confirmable_orphan() && !self.facts.was_candidate && !self.facts.was_spared
     }
 
     /// Says whether the request deletes the leftover although data may need it.

@@ -81,6 +81,7 @@ impl Entry {
         new.facts.aliases.extend(self.facts.aliases.iter().cloned());
         new.facts.marks.extend(self.facts.marks.iter().cloned());
         new.notes.used_by.clone_from(&self.notes.used_by);
+        new.notes.earlier_users.clone_from(&self.notes.earlier_users);
         if self.has_lost_choice_to(&new) {
             return new;
         }

@@ -14,6 +14,7 @@ use serde_json::Map;
 use super::parts::wholes;
 use crate::needs::{Cause, HowItStays, Links, Survivor, aliases, keys_named_by, own_keys, walk};
 use crate::references::IdentifierIndex;
+use crate::retention::origin::needs_proof;
 use crate::stored::list::{Facts, Identifier, LeftBy, UniqueId};
 use crate::{Fate, Graph, Node, RunRecord};
 
@@ -57,6 +58,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
             identities: identity_hashes(row, region),
             usual_cause: (own == Cause::Request && Fate::recorded(row).is_deleted()).then_some(LeftBy::NeededByStack),
             is_retained_for_others: is_by_policy && Fate::from_record(&record.run, stack, row).is_deleted(),
+            needs_no_proof: !needs_proof(row) && record.resources.get(id).is_some_and(|row| !row.check.needs_proof),
             ..Facts::default()
         };
         found.insert(id.clone(), facts);
@@ -79,14 +81,14 @@ fn plain_id(row: &Row) -> Option<&str> {
 }
 
 /// Returns what a later run needs to address and recognise the resource. Returns `None` if Ebb cannot delete the resource, or if
-/// it has no proof that the resource was the stack's own.
+/// no later run could prove that the resource is the stack's own.
 pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Instant) -> Option<Identifier> {
     let (name, id) = (row.resource_type.as_str(), plain_id(row)?);
     let is_deletable = matches!(ebb_catalog::find(name).method, Method::Provider | Method::CloudControl)
         && ebb_catalog::cannot_delete(name).is_none();
-    // What a failed deployment created may have become someone else's before the teardown.
-    let is_proven = row.remnant.as_ref().is_none_or(|remnant| remnant.proof == Proof::NotNeeded);
-    if !is_deletable || !is_proven {
+    // What a failed deployment created may have become someone else's before the teardown. Only its date shows that later.
+    let to_prove = row.remnant.as_ref().filter(|remnant| remnant.proof != Proof::NotNeeded);
+    if !is_deletable || to_prove.is_some_and(|remnant| remnant.recorded_at.is_none()) {
         return None;
     }
     let bare = bare_row(&row.logical_id, name, id);
@@ -108,8 +110,8 @@ pub(crate) fn identifier(row: &Row, region: &str, deployed_at: Instant) -> Optio
         by_cloud_control: row.provisioned_by == ProvisionedBy::CloudControl,
         created_before: match name {
             // S3 moves the date of a bucket when the teardown removes its policy. AWS makes its own log groups again.
-            "AWS::S3::Bucket" => Instant::EPOCH,
-            "AWS::Logs::LogGroup" if id.starts_with("/aws/") => Instant::EPOCH,
+            "AWS::S3::Bucket" if to_prove.is_none() => Instant::EPOCH,
+            "AWS::Logs::LogGroup" if to_prove.is_none() && id.starts_with("/aws/") => Instant::EPOCH,
             _ => row.remnant.as_ref().and_then(|remnant| remnant.recorded_at).unwrap_or(deployed_at),
         },
         unique_id: unique_id(row),

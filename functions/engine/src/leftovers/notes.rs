@@ -6,13 +6,17 @@
 //! While Ebb cannot read the state that used a leftover, the use continues.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ebb_model::request::OnlyLeftovers;
-use ebb_model::time::words;
-use ebb_model::{Instant, Options, Run, text};
+use ebb_model::time::{days, words};
+use ebb_model::{Code, Instant, Options, Run, text};
 use serde_json::json;
 
+use crate::RunRecord;
 use crate::stored::list::{Entry, LeftBy, Notes, RefusedByAws, Stuck};
+
+const WAIT_AFTER_USE: Duration = days(14);
 
 /// Says how the users of an entry differ from those in its list. As a difference, it does not undo what another writer has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +33,7 @@ impl UseChange {
 
     pub(super) fn apply(&self, notes: &mut Notes, now: Instant) {
         let was_used = !notes.used_by.is_empty();
+        notes.earlier_users.extend(self.ended.iter().cloned());
         notes.used_by = &(&notes.used_by - &self.ended) | &self.begun;
         if !notes.used_by.is_empty() {
             notes.unused_since = None;
@@ -39,9 +44,20 @@ impl UseChange {
 }
 
 impl RefusedByAws {
+    /// Makes the note that a check of this run has refused a delete.
+    pub(super) fn new(reason: Code, record: &RunRecord) -> RefusedByAws {
+        let options = &record.run.options;
+        RefusedByAws {
+            reason: reason.into(),
+            options: Self::digest_of(options),
+            made_within: options.made_within,
+            since: record.at,
+        }
+    }
+
     /// Returns a digest of the options that can change the answer of a check. It leaves out which entries are due, and how long a
     /// run waits.
-    pub(super) fn digest_of(options: &Options) -> String {
+    fn digest_of(options: &Options) -> String {
         let options = Options { only_leftovers: None, lock_wait: 0, resource_timeout: Default::default(), ..options.clone() };
         text::digest(json!(Vec::from_iter(options.given())).to_string().as_bytes()).chars().take(16).collect()
     }
@@ -75,6 +91,15 @@ impl Entry {
         let is_recent = is_used || self.notes.unused_since.is_some_and(|at| at >= time);
         // A sweep without `olderThan` passes the time of its own start.
         is_recent && time < run.timestamp && !run.is_in_sweep_started_at(time)
+    }
+
+    /// Says whether the leftover is data that `delete-everything` leaves for now, because a stack that is no preview has used it.
+    /// Whoever relies on that stack has not ordered this delete, and gets time to notice.
+    pub(crate) fn waits_after_use(&self, run: &Run, is_preview: impl Fn(&str) -> bool) -> bool {
+        let Notes { used_by, earlier_users, unused_since, .. } = &self.notes;
+        let is_recent = !used_by.is_empty() || unused_since.is_some_and(|at| run.timestamp - at < WAIT_AFTER_USE);
+        let mut stacks = used_by.iter().chain(earlier_users).map(|state| state.rsplit('/').nth(1).unwrap_or_default());
+        run.options.made_within.is_some() && self.is_data_for_choices() && is_recent && !stacks.all(is_preview)
     }
 
     /// Returns the last answer of AWS for which the leftover has stayed, if this request would get the same.

@@ -21,6 +21,7 @@ pub(super) struct Outcome {
     stuck: Option<Stuck>,
     data_in: BTreeSet<String>,
     needs_aliases: bool,
+    is_needed: bool,
 }
 
 impl Outcome {
@@ -47,6 +48,10 @@ impl Outcome {
                 stuck: stuck(record, id, row, entry),
                 data_in,
                 needs_aliases,
+                is_needed: match run.options.made_within {
+                    Some(_) => refusal(row).is_none() && !record.traces.listed.unasked.contains(id),
+                    None => entry.notes.is_needed,
+                },
             },
             false => Outcome::default(),
         };
@@ -55,7 +60,8 @@ impl Outcome {
         if is_unchecked && entry.notes.refused_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
             return None;
         }
-        let is_known = (&outcome.refused_by_aws, &outcome.stuck) == (&entry.notes.refused_by_aws, &entry.notes.stuck);
+        let is_known = (&outcome.refused_by_aws, &outcome.stuck) == (&entry.notes.refused_by_aws, &entry.notes.stuck)
+            && outcome.is_needed == entry.notes.is_needed;
         (!is_known || !outcome.data_in.is_empty() || outcome.needs_aliases).then_some(outcome)
     }
 
@@ -63,6 +69,7 @@ impl Outcome {
         (notes.refused_by_aws, notes.stuck) = (self.refused_by_aws.clone(), self.stuck.clone());
         notes.data_in.extend(self.data_in.iter().cloned());
         notes.needs_aliases |= self.needs_aliases;
+        notes.is_needed = self.is_needed;
     }
 }
 
@@ -77,9 +84,7 @@ fn refusal(row: &ResourceRecord) -> Option<Code> {
 fn refused_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Option<RefusedByAws> {
     let reason = refusal(row)?;
     let known = entry.refused_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
-    let options = RefusedByAws::digest_of(&record.run.options);
-    let made_within = record.run.options.made_within;
-    Some(known.unwrap_or(RefusedByAws { reason: reason.into(), options, made_within, since: record.at }))
+    Some(known.unwrap_or_else(|| RefusedByAws::new(reason, record)))
 }
 
 /// Returns why a retained leftover needs attention, and which field of a request deletes it. Returns `None` if it needs none.

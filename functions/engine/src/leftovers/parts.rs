@@ -48,7 +48,7 @@ fn belongs(part: &str, link: Link) -> bool {
 /// Maps each part among the entries to its whole, by their IDs in the run. A part and its whole are of one life.
 pub(crate) fn find_parts(listed: &LeftoversOfRun, lives: &Lives, run: &Run) -> BTreeMap<String, Whole> {
     let mut by_life: BTreeMap<&str, LeftoversOfRun> = BTreeMap::new();
-    let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over();
+    let was_recorded = |entry: &Entry| entry.kind == Kind::Retained || entry.is_taken_over() || entry.facts.was_spared;
     for (id, entry) in listed.entries.iter().filter(|(_, entry)| was_recorded(entry) && entry.row_name().is_some()) {
         by_life.entry(&entry.run_id).or_default().entries.insert(id.clone(), entry.clone());
     }

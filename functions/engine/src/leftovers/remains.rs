@@ -28,12 +28,16 @@ pub enum Standing {
     Needed,
     /// It is a setting of the account, the role of that setting, or something that any stack can use by its name.
     ForAccount,
+    /// The preview has only written to this log group.
+    OnlyUsed,
     /// AWS retains these backups of a deleted resource.
     AwsBackups,
     /// The dates of its deployments do not fit the pull request, or a leftover needs it whose dates do not.
     OtherDates,
     /// Ebb cannot prove that it is the preview's, or that a leftover is which needs it.
     Unproven,
+    /// A person has protected or shared it, or a leftover that needs it.
+    SetByHand,
     /// Ebb cannot delete it, or a leftover that needs it.
     #[serde(other)]
     Stuck,
@@ -41,11 +45,16 @@ pub enum Standing {
 
 impl Standing {
     pub fn needs_attention(self) -> bool {
-        matches!(self, Standing::OtherDates | Standing::Unproven | Standing::Stuck)
+        matches!(self, Standing::OtherDates | Standing::Unproven | Standing::SetByHand | Standing::Stuck)
     }
 
     pub fn stays_on_purpose(self) -> bool {
         self != Standing::Deletable && !self.needs_attention()
+    }
+
+    /// Says whether a night looks at the leftover again. It may be gone by then, or nothing may need it any more.
+    pub fn can_change(self) -> bool {
+        !matches!(self, Standing::PendingDeletion | Standing::OnlyUsed)
     }
 }
 
@@ -78,6 +87,8 @@ pub fn sort_remains(list: &List, within: MadeWithin, now: Instant) -> Vec<Remain
     pass_on(&entries, &mut standings);
     let mut remains = Vec::new();
     for (entry, standing) in entries.into_iter().zip(standings) {
+        // The list does not show every need, such as that of an account's setting for its role.
+        let standing = if standing == Standing::Deletable && entry.notes.is_needed { Standing::Needed } else { standing };
         remains.push(Remainder {
             standing,
             id: entry.id.clone(),
@@ -114,6 +125,7 @@ fn own_standing(entry: &Entry, run: &Run, within: MadeWithin) -> Standing {
         _ if entry.kind == Kind::PendingDeletion => Standing::PendingDeletion,
         Some(Code::RetainedByRequest) => Standing::Saved,
         _ if entry.is_routine() => Standing::ForAccount,
+        _ if entry.is_only_used() => Standing::OnlyUsed,
         _ if !entry.notes.used_by.is_empty() => Standing::Needed,
         Some(_) if entry.kind == Kind::Backups => Standing::AwsBackups,
         Some(Code::UnprovenOrigin) if entry.facts.made.is_some_and(|made| !made.fits(within)) => Standing::OtherDates,
@@ -129,6 +141,7 @@ fn after_last_check(entry: &Entry, within: MadeWithin) -> Standing {
     match refused.map(|refused| refused.reason.code()) {
         None => Standing::Deletable,
         Some(Some(Code::UnprovenOrigin | Code::Unproven | Code::TakenOver | Code::CreatedAgain)) => Standing::Unproven,
+        Some(Some(Code::SetByHand)) => Standing::SetByHand,
         Some(_) if entry.stuck().is_some() => Standing::Stuck,
         Some(_) => Standing::Needed,
     }

@@ -217,6 +217,7 @@ impl Entry {
                     Some(LastSeen::InUnfinishedRun) => {
                         "a deployment that did not finish has left it, and someone may have used it since"
                     }
+                    _ if self.facts.was_spared => &self.why,
                     _ if self.is_taken_over() => "it has an object that is older than its stack",
                     _ => "someone may have taken it out of the stack to save it, or reused its name",
                 };

@@ -19,7 +19,7 @@ use super::outcome::Outcome;
 use super::{Treatment, blockers, orphan_key};
 use crate::log_groups::left;
 use crate::log_groups::left::LeftLog;
-use crate::stored::list::{Entry, Facts, Kind, LeftBy, Notes, SavedRow, Stuck, Undeployed};
+use crate::stored::list::{Entry, Facts, Kind, LeftBy, Notes, RefusedByAws, SavedRow, Stuck, Undeployed};
 use crate::stored::record::{Behind, Candidate, Existence, KeyUse, ResourceAddress, WhyLogsStay};
 use crate::{ResourceRecord, RunRecord, Status};
 
@@ -325,6 +325,12 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
             if matches!(row.check.result, Some(Preflight::Refuses { reason: Code::TakenOver, .. })) {
                 (left.kind, left.cause, left.facts.confirmable) = (Kind::Orphan, Some(LeftBy::Orphan), true);
                 left.facts.made = None;
+            }
+            if let Some(code) = row.spared_as() {
+                (left.kind, left.cause) = (Kind::Orphan, Some(LeftBy::Orphan));
+                (left.facts.confirmable, left.facts.was_spared) = (true, true);
+                left.notes.refused_by_aws = Some(RefusedByAws::new(code, record));
+                left.notes.stuck = Some(Stuck { why: left.why.clone(), way_out: left.way_out_of_orphan(&record.run) });
             }
             Some(left)
         }

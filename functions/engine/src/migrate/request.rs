@@ -2,12 +2,17 @@
 //! sentences in `Comment`. Without them, the history would advise a teardown of a stack that a sweep has only chosen for its age.
 
 use ebb_model::StackRef;
+use ebb_model::request::MadeWithin;
 use ebb_model::request::context::{FIELD, RequestContext};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Returns a stored request in today's form: with `min` in its ages, and with a `context` from its `Comment` if it has none.
 pub fn request(stored: &Value) -> Value {
     let mut request = super::with_minutes(stored);
+    // In 0.10.0, this field told a teardown of `delete-everything`, whose options advice must not repeat.
+    if request.as_object_mut().and_then(|fields| fields.shift_remove("sparesImported")).is_some() {
+        request[MadeWithin::FIELD] = json!(MadeWithin::NEVER);
+    }
     if let Some(comment) = stored["Comment"].as_str()
         && stored.get(FIELD).is_none()
     {

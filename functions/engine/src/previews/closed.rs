@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_model::pull_request::PullState;
 use ebb_model::request::MadeWithin;
 use ebb_model::{Instant, Refusal, Result, StackRef, root_of};
 use serde::{Deserialize, Serialize};
@@ -82,14 +81,8 @@ impl ClosedPreviews {
         let Some(record) = record.filter(|record| now - record.seen_at <= OLDEST_ANSWER) else {
             return spare(format!("GitHub has not said in the last two minutes that pull request {number} is still closed"));
         };
-        if record.state == PullState::Open {
-            return spare(format!("pull request {number} is open again"));
-        }
-        if record.is_labelled {
-            return spare(format!("pull request {number} has the label {}", ebb_model::pull_request::KEEP_LABEL));
-        }
-        if record.grace_until.is_some_and(|until| until > now) {
-            return spare(format!("pull request {number} was reopened and closed again, so its grace has begun anew"));
+        if let Some(why) = record.objection(now) {
+            return spare(why);
         }
         let stacks = preview.stacks.iter().map(|judged| StackRef { stack: judged.stack.clone(), region: judged.region.clone() });
         match open_elsewhere(all, self.repository, &stacks.collect(), now) {

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ebb_model::Instant;
+use ebb_model::cdkd::history::MOST_SKEW;
 use ebb_model::pull_request::{Labelled, PullState};
 
 /// GitHub ends a job on its own runners after six hours, so a deployment that was running at the close is over by then.
@@ -41,7 +42,8 @@ impl Dates {
                 dates.too_late.insert(push);
                 continue;
             }
-            dates.fits_until = dates.fits_until.max(push);
+            // The events of a push date it by another clock than the name of their file does.
+            dates.fits_until = dates.fits_until.max(if is_under_label { push + MOST_SKEW } else { push });
             if is_under_label || dates.grace_until.is_some() {
                 dates.start_grace(push, grace);
             }

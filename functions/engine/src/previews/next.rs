@@ -1,7 +1,7 @@
 //! Decides what a run does next with one preview, after each look at it.
 //!
 //! For example, with `--delete-everything` a due preview first gets a sweep of its stacks. If they are gone then, it gets sweeps of
-//! its leftovers, for as long as these make its list shorter.
+//! its leftovers, for as long as these delete something and leave more. The first one also looks at those that stayed last time.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use ebb_model::{Instant, StackRef};
 
 use super::closed::JudgedStack;
 use super::progress::{Progress, Step};
-use super::{Judgement, Lock, Preview, PreviewStack, Stay};
+use super::{Judgement, ListOfLeftovers, Lock, Preview, PreviewStack, Stay};
 
 /// How long a run waits for another teardown of its preview.
 const WAIT_FOR_EBB: Duration = Duration::from_hours(1);
@@ -31,6 +31,8 @@ pub struct Orders {
     pub if_exists: bool,
     pub deletes_everything: bool,
     pub removes_protection: bool,
+    /// Whether someone has stopped a sweep of this run. It then starts no other.
+    pub is_stopped: bool,
     pub lock_wait: Duration,
     /// The parameter `MaxStacks`.
     pub max_stacks: usize,
@@ -93,6 +95,8 @@ pub enum End {
     Stays(Stay),
     /// Someone has reopened its pull request after its first sweep had started.
     Reopened,
+    /// Someone has stopped the run before it was through with the preview.
+    Stopped,
     /// Its stacks are deleted, or would be.
     Deleted,
     WouldDeleteEverything,
@@ -108,6 +112,14 @@ pub enum End {
 
 impl Situation<'_> {
     pub fn next(self, asked: Asked) -> Next {
+        match self.next_unless_stopped(asked) {
+            Next::Sweep(_) | Next::Wait if self.orders.is_stopped => Next::End(End::Stopped),
+            _ if self.progress.last_sweep.is_stopped => Next::End(End::Stopped),
+            next => next,
+        }
+    }
+
+    fn next_unless_stopped(self, asked: Asked) -> Next {
         let Situation { orders, preview, progress, .. } = self;
         let judgement = match asked {
             Asked::Judged(judgement) => judgement,
@@ -183,12 +195,20 @@ impl Situation<'_> {
         if orders.mode != Mode::Delete {
             return Next::End(End::WithLeftovers { has_deleted: deletable > 0 });
         }
-        let is_worth_a_sweep =
-            progress.leftovers_before.is_none_or(|before| deletable < before) || progress.may_try_again(preview);
-        if deletable > 0 && is_worth_a_sweep {
+        let has_deleted = !progress.deleted.is_empty() || progress.has_deleted_leftovers;
+        let is_worth_a_sweep = match progress.last_step {
+            // What one stack has left can have been the last need for what another has.
+            Some(Step::Leftovers) => {
+                progress.last_sweep.has_deleted && preview.may_have_freed_leftovers() || progress.may_try_again(preview)
+            }
+            // A person agrees to a plan, and a plan has only what the lists call deletable.
+            _ if self.agreed.is_some() && deletable == 0 => false,
+            _ => true,
+        };
+        if is_worth_a_sweep && preview.own_lists().any(ListOfLeftovers::can_change) {
             return self.outside_agreed_plan().map_or(Next::Sweep(Step::Leftovers), Next::End);
         }
-        Next::End(End::WithLeftovers { has_deleted: !progress.deleted.is_empty() || progress.has_deleted_leftovers })
+        Next::End(End::WithLeftovers { has_deleted })
     }
 
     /// Returns the end for a due preview that the plan, to which a person has agreed, does not delete.
@@ -208,8 +228,8 @@ impl Situation<'_> {
 }
 
 impl Orders {
-    /// Says whether no sweep gets the stack. `--delete-everything` switches off the protection of resources, and a teardown has only
-    /// one option for that and for `terminationProtection`.
+    /// Says whether no sweep gets the stack. The teardowns of `--delete-everything` switch off the protection of resources, and have
+    /// only one option for that and for `terminationProtection`.
     fn spares(&self, stack: &PreviewStack) -> bool {
         stack.has_termination_protection && !self.removes_protection
     }
@@ -227,7 +247,7 @@ impl Orders {
                 stacks.map(|stack| judged(&stack.stack, stack.last_push_at.unwrap_or(Instant::EPOCH))).collect()
             }
             Step::Leftovers => {
-                let lists = preview.own_lists().filter(|list| list.deletable().next().is_some());
+                let lists = preview.own_lists().filter(|list| list.can_change());
                 lists.map(|list| judged(&list.stack, Instant::EPOCH)).collect()
             }
         }
@@ -242,7 +262,6 @@ mod tests {
 
     use super::*;
     use crate::leftovers::remains::{Remainder, Standing};
-    use crate::previews::ListOfLeftovers;
     use crate::previews::progress::SweepEnd;
 
     const NIGHT: Orders = Orders {
@@ -251,6 +270,7 @@ mod tests {
         if_exists: false,
         deletes_everything: false,
         removes_protection: false,
+        is_stopped: false,
         lock_wait: Duration::ZERO,
         max_stacks: 2,
     };
@@ -277,7 +297,7 @@ mod tests {
             why: None,
         };
         let remains = vec![table; deletable];
-        let list = ListOfLeftovers { stack: name("Api"), is_ambiguous: false, has_data: true, lock: None, keep: None, remains };
+        let list = ListOfLeftovers { has_data: true, remains, ..ListOfLeftovers::named(name("Api")) };
         Preview { leftovers: vec![list], ..with_stacks(&[]) }
     }
 
@@ -290,17 +310,46 @@ mod tests {
     }
 
     #[test]
-    fn everything_means_the_stacks_and_then_the_leftovers_while_they_get_fewer() {
+    fn everything_means_the_stacks_and_then_the_leftovers_while_sweeps_delete_some() {
         let (mut progress, stacks) = (Progress::default(), with_stacks(&["Api"]));
         assert_eq!(next(&EVERYTHING, &stacks, &progress), Next::Sweep(Step::Stacks));
         progress.note_sweep(Step::Stacks, &stacks, SweepEnd::default());
         assert_eq!(next(&NIGHT, &with_leftovers(2), &progress), Next::End(End::Deleted));
-        for left in [with_leftovers(2), with_leftovers(1)] {
+        for (left, has_deleted) in [(with_leftovers(2), true), (with_leftovers(1), false)] {
             progress.note_left(&left);
             assert_eq!(next(&EVERYTHING, &left, &progress), Next::Sweep(Step::Leftovers));
-            progress.note_sweep(Step::Leftovers, &left, SweepEnd::default());
+            progress.note_sweep(Step::Leftovers, &left, SweepEnd { has_deleted, ..SweepEnd::default() });
         }
         assert_eq!(next(&EVERYTHING, &with_leftovers(1), &progress), Next::End(End::WithLeftovers { has_deleted: true }));
+    }
+
+    #[test]
+    fn a_night_looks_once_at_what_can_change_and_does_not_call_that_a_delete() {
+        let unchanged = Next::End(End::WithLeftovers { has_deleted: false });
+        for (standing, is_looked_at) in [
+            (Standing::Needed, true),
+            (Standing::Unproven, true),
+            (Standing::Saved, true),
+            (Standing::PendingDeletion, false),
+            (Standing::OnlyUsed, false),
+        ] {
+            let (mut progress, mut preview) = (Progress::default(), with_leftovers(1));
+            preview.leftovers[0].remains[0].standing = standing;
+            assert_eq!(next(&EVERYTHING, &preview, &progress) == Next::Sweep(Step::Leftovers), is_looked_at, "{standing:?}");
+            progress.note_sweep(Step::Leftovers, &preview, SweepEnd::default());
+            assert_eq!(next(&EVERYTHING, &preview, &progress), unchanged);
+        }
+    }
+
+    #[test]
+    fn after_a_stop_no_preview_gets_a_sweep() {
+        let (stopped, mut progress) = (Orders { is_stopped: true, ..EVERYTHING }, Progress::default());
+        for preview in [with_stacks(&["Api"]), with_leftovers(1)] {
+            assert_eq!(next(&stopped, &preview, &progress), Next::End(End::Stopped));
+        }
+        assert_eq!(next(&stopped, &with_stacks(&[]), &progress), Next::End(End::WithLeftovers { has_deleted: false }));
+        progress.note_sweep(Step::Stacks, &with_stacks(&["Api"]), SweepEnd { is_stopped: true, ..SweepEnd::default() });
+        assert_eq!(next(&stopped, &with_stacks(&[]), &progress), Next::End(End::Stopped));
     }
 
     #[test]

@@ -61,6 +61,8 @@ pub struct ListOfLeftovers {
     /// The lock of a run for these leftovers.
     pub lock: Option<Lock>,
     pub keep: Option<Keep>,
+    /// The starts of the last push of each life that has left something, and of the earlier ones if the question has asked for them.
+    pub pushes: BTreeSet<Instant>,
     /// It is empty unless the question has given the dates of the pull request.
     pub remains: Vec<Remainder>,
 }
@@ -88,6 +90,21 @@ impl Preview {
 
     pub(super) fn deletable_leftovers(&self) -> usize {
         self.own_lists().flat_map(ListOfLeftovers::deletable).count()
+    }
+
+    /// Says whether another sweep of leftovers may delete more, right after one that has deleted some.
+    pub(super) fn may_have_freed_leftovers(&self) -> bool {
+        let has_needed = self.own_lists().flat_map(|list| &list.remains).any(|one| one.standing == Standing::Needed);
+        self.deletable_leftovers() > 0 || has_needed && self.leftovers.len() > 1
+    }
+
+    /// Returns the starts of all its pushes that are known, also of the stacks that are gone.
+    pub(super) fn pushes(&self) -> BTreeSet<Instant> {
+        let mut pushes = BTreeSet::from_iter(self.own_lists().flat_map(|list| list.pushes.iter().copied()));
+        for stack in self.own_stacks() {
+            pushes.extend(stack.pushes.iter().copied().chain(stack.last_push_at));
+        }
+        pushes
     }
 
     pub fn is_empty(&self) -> bool {
@@ -131,6 +148,17 @@ impl PreviewStack {
 }
 
 impl ListOfLeftovers {
+    /// Returns a list of which only the stack is known.
+    pub fn named(stack: StackRef) -> ListOfLeftovers {
+        let (pushes, remains) = (BTreeSet::new(), Vec::new());
+        ListOfLeftovers { stack, is_ambiguous: false, has_data: false, lock: None, keep: None, pushes, remains }
+    }
+
+    /// Says whether a run for these leftovers can find anything new.
+    pub(super) fn can_change(&self) -> bool {
+        self.remains.iter().any(|one| one.standing.can_change())
+    }
+
     /// Returns the leftovers that `--delete-everything` would delete.
     pub fn deletable(&self) -> impl Iterator<Item = &Remainder> {
         self.remains.iter().filter(|one| one.standing == Standing::Deletable)

@@ -33,6 +33,10 @@ pub struct SweepEnd {
     pub with_data: Vec<Deleted>,
     /// Whether a stack stays only for another teardown of Ebb, or for an answer of GitHub that was too old.
     pub may_be_race: bool,
+    /// Whether a run has deleted anything.
+    pub has_deleted: bool,
+    /// Whether someone has stopped the sweep. Its output then has no stacks.
+    pub is_stopped: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -42,8 +46,7 @@ pub struct Progress {
     pub judged: Option<Preview>,
     pub deleted: Vec<Deleted>,
     pub(super) last_sweep: SweepEnd,
-    /// How many leftovers the last sweep got, if it was one of leftovers.
-    pub(super) leftovers_before: Option<usize>,
+    pub(super) last_step: Option<Step>,
     pub(super) has_deleted_leftovers: bool,
     races: u32,
 }
@@ -56,7 +59,8 @@ impl Progress {
     /// Notes the end of a sweep, which got `preview`.
     pub fn note_sweep(&mut self, step: Step, preview: &Preview, end: SweepEnd) {
         self.judged.get_or_insert_with(|| preview.clone());
-        self.leftovers_before = (step == Step::Leftovers).then(|| preview.deletable_leftovers());
+        self.last_step = Some(step);
+        self.has_deleted_leftovers |= step == Step::Leftovers && end.has_deleted;
         self.races += u32::from(end.may_be_race);
         for new in &end.with_data {
             match self.deleted.iter_mut().find(|one| one.stack == new.stack) {
@@ -68,15 +72,14 @@ impl Progress {
     }
 
     /// Notes what is `left` of the preview after a real sweep. The sweep's output says which stacks it has deleted. It does not
-    /// have those that another teardown has deleted meanwhile, nor the leftovers that were gone already.
+    /// have those that another teardown has deleted meanwhile.
     pub fn note_left(&mut self, left: &Preview) {
         for PreviewStack { stack, .. } in self.judged.iter().flat_map(|judged| &judged.stacks) {
-            let is_swept = self.leftovers_before.is_none() && self.last_sweep.done.contains(stack);
+            let is_swept = self.last_step == Some(Step::Stacks) && self.last_sweep.done.contains(stack);
             if (is_swept || !left.has(stack)) && self.deleted.iter().all(|one| one.stack != *stack) {
                 self.deleted.push(Deleted { stack: stack.clone(), data: Vec::new() });
             }
         }
-        self.has_deleted_leftovers |= self.leftovers_before.is_some_and(|before| left.deletable_leftovers() < before);
     }
 
     /// Says whether the last sweep has `left` the preview only for a cause that passes, and no one has deployed it since.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use ebb_model::cdkd::keys::own_folder;
-use ebb_model::pull_request::{Patterns, PullState, Repository};
+use ebb_model::pull_request::{KEEP_LABEL, Patterns, PullState, Repository};
 use ebb_model::time::{days, rounded_up};
 use ebb_model::{Instant, Result, RunResult, StackRef, json, root_of};
 use serde::{Deserialize, Serialize};
@@ -18,6 +18,8 @@ pub const VERSION: u64 = 1;
 const OTHER_REPOSITORY_HOLDS: Duration = days(30);
 /// After so long without the report of a night, Ebb no longer expects one.
 const LONGEST_SILENCE: Duration = days(3);
+/// Nights are a day apart, and GitHub can start one hours late.
+const LATEST_NIGHT: Duration = Duration::from_hours(36);
 
 /// All that one repository has reported for the stacks under one prefix.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -122,9 +124,12 @@ impl Records {
         old.in_use_at = in_use_at;
     }
 
-    /// Says whether a run for all previews of this scope has reported recently enough to expect the next one.
+    /// Says whether a run for all previews of this scope is likely to come: one has reported recently, or none has been due yet.
     pub fn expects_night(&self, scope: &str, now: Instant) -> bool {
-        self.nights.get(scope).is_some_and(|at| now - *at < LONGEST_SILENCE)
+        match self.nights.get(scope) {
+            Some(at) => now - *at < LONGEST_SILENCE,
+            None => !self.previews.iter().any(|record| record.scope == scope && record.has_missed_night(now)),
+        }
     }
 
     /// Returns when a night is expected to come after `time`, if nights are a day apart. `None` if no night is expected.
@@ -138,6 +143,30 @@ impl Records {
 impl Record {
     pub fn is_in_use(&self) -> bool {
         self.state == PullState::Open || self.is_labelled
+    }
+
+    /// Returns why the preview is wanted again, for a run that has found it due. `None` if it still is.
+    pub fn objection(&self, now: Instant) -> Option<String> {
+        let number = self.number;
+        if self.state == PullState::Open {
+            Some(format!("pull request {number} is open again"))
+        } else if self.is_labelled {
+            Some(format!("pull request {number} has the label {KEEP_LABEL}"))
+        } else if self.grace_until.is_some_and(|until| until > now) {
+            Some(format!("pull request {number} was reopened and closed again, so its grace has begun anew"))
+        } else {
+            None
+        }
+    }
+
+    /// Says whether the preview was left for its grace, and the night after that has not come. It would have replaced the record.
+    fn has_missed_night(&self, now: Instant) -> bool {
+        !self.is_in_use() && self.grace_until.is_some_and(|until| now > until + LATEST_NIGHT)
+    }
+
+    /// Returns why the preview needs a person at this time.
+    pub fn attention_at(&self, now: Instant) -> Option<Attention> {
+        self.attention.or(self.has_missed_night(now).then_some(Attention::NoNight))
     }
 
     pub fn is_recent(&self, now: Instant) -> bool {

@@ -1,10 +1,9 @@
 //! Decides whether a preview is due. One stack decides about the whole preview, because a running deployment can begin to need any
 //! of the others.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_model::pull_request::{Labelled, PullRequest};
+use ebb_model::pull_request::{Labelled, PullRequest, PullState};
 use ebb_model::request::MadeWithin;
 use ebb_model::{Instant, StackRef};
 
@@ -43,6 +42,8 @@ pub enum Stay {
     UnreadableKeep(StackRef),
     Grace {
         until: Instant,
+        /// A merged pull request has a grace only after a deployment under the label.
+        is_merged: bool,
     },
     EndlessLock(StackRef),
     Locked {
@@ -66,7 +67,7 @@ pub enum Stay {
 /// Says whether a stack was deployed after the close. Only then do the earlier pushes and the label's history matter.
 pub fn has_later_pushes(preview: &Preview, pull: &PullRequest) -> bool {
     let Some(closed_at) = pull.state.closed_at() else { return false };
-    preview.own_stacks().any(|stack| stack.last_push_at > Some(closed_at))
+    preview.pushes().last().is_some_and(|last| *last > closed_at)
 }
 
 /// Returns when the grace of a closed pull request ends, also if something else makes its preview stay.
@@ -75,11 +76,7 @@ pub fn grace_until(preview: &Preview, pull: &PullRequest, terms: &Terms) -> Opti
 }
 
 fn dates(preview: &Preview, pull: &PullRequest, terms: &Terms) -> Option<Dates> {
-    let mut pushes = BTreeSet::new();
-    for stack in preview.own_stacks() {
-        pushes.extend(stack.pushes.iter().copied().chain(stack.last_push_at));
-    }
-    Dates::after_close(pull.state, terms.grace, &pushes, &terms.labels)
+    Dates::after_close(pull.state, terms.grace, &preview.pushes(), &terms.labels)
 }
 
 pub fn judge(preview: &Preview, pull: &PullRequest, terms: &Terms) -> Judgement {
@@ -106,7 +103,7 @@ fn reason_to_stay(preview: &Preview, pull: &PullRequest, dates: &Dates, terms: &
         && until > terms.now
     {
         // No lock matters yet, but "a night deletes it" would be false for a preview whose dates do not fit.
-        return doubt.or(Some(Stay::Grace { until }));
+        return doubt.or(Some(Stay::Grace { until, is_merged: matches!(pull.state, PullState::Merged { .. }) }));
     }
     if let Some(locked) = reason_of_lock(preview) {
         return Some(locked);

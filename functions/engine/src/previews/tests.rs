@@ -187,7 +187,7 @@ fn only_a_close_without_a_merge_has_a_grace() {
     assert_eq!(stay(&api, &pull(MERGED), &at(CLOSED)), None);
     assert_eq!(
         stay(&api, &pull(UNMERGED), &at(CLOSED + days(1) - Duration::from_millis(1))),
-        Some(Stay::Grace { until: CLOSED + days(1) })
+        Some(Stay::Grace { until: CLOSED + days(1), is_merged: false })
     );
     assert_eq!(stay(&api, &pull(UNMERGED), &at(CLOSED + days(1))), None);
     let behind_github = Terms { grace: Duration::ZERO, ..at(CLOSED - Duration::from_secs(5)) };
@@ -198,7 +198,10 @@ fn only_a_close_without_a_merge_has_a_grace() {
 fn each_deployment_within_the_grace_restarts_it_and_a_gap_ends_the_chain() {
     let last = CLOSED + Duration::from_hours(40);
     let chained = PreviewStack { pushes: vec![CLOSED + Duration::from_hours(20)], ..pushed(last) };
-    assert_eq!(stay(&chained, &pull(UNMERGED), &at(last + Duration::from_hours(1))), Some(Stay::Grace { until: last + days(1) }));
+    assert_eq!(
+        stay(&chained, &pull(UNMERGED), &at(last + Duration::from_hours(1))),
+        Some(Stay::Grace { until: last + days(1), is_merged: false })
+    );
     let dates = MadeWithin { from: OPENED, until: last + days(1) };
     assert_eq!(judged(&[chained], &pull(UNMERGED), &at(last + days(1))), Judgement::Due(dates));
     for pushes in [vec![], vec![CLOSED + Duration::from_hours(25)], vec![CLOSED + Duration::from_hours(10)]] {
@@ -213,7 +216,7 @@ fn a_deployment_under_the_label_fits_and_starts_a_grace_also_after_a_merge() {
     let terms = |now| Terms { labels: vec![Labelled { from, until: Some(until) }], ..at(now) };
     assert_eq!(
         stay(&pushed(until), &pull(MERGED), &terms(until + Duration::from_hours(1))),
-        Some(Stay::Grace { until: until + days(1) })
+        Some(Stay::Grace { until: until + days(1), is_merged: true })
     );
     assert_eq!(stay(&pushed(from), &pull(MERGED), &terms(until + Duration::from_hours(1))), None);
     for outside in [from - Duration::from_millis(1), until + Duration::from_millis(1)] {
@@ -326,8 +329,7 @@ fn records_that_cannot_be_read_are_an_error_with_a_way_out() {
 
 #[test]
 fn the_keep_and_the_lock_of_a_stack_that_has_only_leftovers_count_too() {
-    let list =
-        ListOfLeftovers { stack: name("Data"), is_ambiguous: false, has_data: true, lock: None, keep: None, remains: Vec::new() };
+    let list = ListOfLeftovers::named(name("Data"));
     let judged = |list| judge(&Preview { number: 42, stacks: Vec::new(), leftovers: vec![list] }, &pull(MERGED), &at(CLOSED));
     assert!(matches!(judged(list.clone()), Judgement::Due(_)));
     assert!(matches!(judged(ListOfLeftovers { lock: deploying(), ..list.clone() }), Judgement::Stays(Stay::Locked { .. })));
@@ -335,4 +337,28 @@ fn the_keep_and_the_lock_of_a_stack_that_has_only_leftovers_count_too() {
         judged(ListOfLeftovers { keep: kept(Some(CLOSED + days(1)), "ana"), ..list }),
         Judgement::Stays(Stay::Kept { .. })
     ));
+}
+
+#[test]
+fn a_deployment_under_the_label_still_fits_when_only_its_leftovers_are_left() {
+    let push = CLOSED + days(5);
+    let list = ListOfLeftovers { pushes: BTreeSet::from([push]), ..ListOfLeftovers::named(name("Data")) };
+    let preview = Preview { number: 42, stacks: Vec::new(), leftovers: vec![list] };
+    assert!(has_later_pushes(&preview, &pull(MERGED)));
+    let label = Labelled { from: CLOSED, until: Some(CLOSED + days(6)) };
+    for (labels, fits) in [(vec![label], true), (Vec::new(), false)] {
+        let judgement = judge(&preview, &pull(MERGED), &Terms { labels, ..at(CLOSED + days(9)) });
+        assert!(matches!(judgement, Judgement::Due(within) if within.contains(push) == fits), "{judgement:?}");
+    }
+}
+
+#[test]
+fn a_grace_needs_attention_only_once_its_night_is_overdue() {
+    let stored = serde_json::json!({"version": 1, "repository": {"id": 1, "name": "acme/shop"}, "nights": {}, "previews": [{
+        "scope": "s", "number": 42, "stacks": [], "state": UNMERGED, "isLabelled": false, "seenAt": CLOSED, "graceUntil": CLOSED + days(1),
+    }]});
+    let all = records::Records::parse("", stored.to_string().as_bytes()).unwrap();
+    for (now, attention) in [(CLOSED + days(2), None), (CLOSED + days(3), Some(records::Attention::NoNight))] {
+        assert_eq!((all.previews[0].attention_at(now), all.expects_night("s", now)), (attention, attention.is_none()));
+    }
 }

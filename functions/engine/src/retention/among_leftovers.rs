@@ -85,7 +85,7 @@ fn causes(state: &IndexedRun<'_>, node: usize) -> Vec<Cause> {
 /// that the compiler asks about each new code.
 fn causes_of(code: Code) -> &'static [Cause] {
     match code {
-        Code::InCloudFormation | Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
+        Code::InCloudFormation | Code::SetByHand | Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
         Code::DataGuard
         | Code::Guarded
         | Code::Guardrail
@@ -128,6 +128,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
         | Code::NoServiceToken
         | Code::NotReleased
         | Code::NotInPlan
+        | Code::Objected
         | Code::RecordGone
         | Code::RequestTooLarge
         | Code::ResourceTimeout

@@ -167,8 +167,8 @@ impl ChosenLeftovers {
     }
 }
 
-/// Returns why the entry stays if a guardrail or Ebb's self-protection forbids its delete, or if the list retains it as a log
-/// group.
+/// Returns why the entry stays if a guardrail or Ebb's self-protection forbids its delete, if the list retains it as a log
+/// group, or if it waits after a use.
 fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own: &SelfProtection<'_>) -> Option<WhyEntryStays> {
     let row = entry.row();
     let types = [Some(&*entry.resource_type), ebb_catalog::find(&row.resource_type).same_as];
@@ -184,6 +184,10 @@ fn guardrail(entry: &Entry, list: &List, run: &Run, guardrails: &Guardrails, own
     }
     if entry.kind == Kind::LogGroup && list.retained_logs.contains(&entry.physical_id) {
         return Some(WhyEntryStays::new(Code::Retained, "a resource that an earlier teardown removed from the state retains it"));
+    }
+    if entry.waits_after_use(run, |stack| guardrails.is_preview(stack)) {
+        let why = "a stack that is no preview has used it, so it stays for 14 days after that use";
+        return Some(WhyEntryStays::new(Code::Retained, why));
     }
     let stack_guardrail =
         guardrails.check_stack(entry.origin().0).err().map(|refusal| WhyEntryStays::new(Code::Guardrail, refusal.message));

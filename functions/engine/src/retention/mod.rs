@@ -10,5 +10,6 @@ pub mod finding;
 pub(crate) mod indexed_run;
 pub mod key_names;
 pub mod key_use;
+pub mod origin;
 pub mod outside_data;
 pub(crate) mod write;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ebb_model::request::input::require;
-use ebb_model::request::{MadeWithin, OnlyLeftovers};
+use ebb_model::request::{ForPullRequest, MadeWithin, OnlyLeftovers};
 use ebb_model::text::count;
 use ebb_model::{Instant, Options, RequestOption, Result, Run, Scope, StackRef, text};
 
@@ -27,7 +27,7 @@ impl Sweep {
     }
 
     /// Returns the options of a stack's teardown in a location, where `onlyLeftovers` becomes the time before which a leftover is old
-    /// enough. What is left during the sweep or its notice stays.
+    /// enough. What is left during the sweep or its notice stays. The stack of a closed preview also gets its pull request.
     pub fn options_for(&self, location: usize, stack: &str, region: &str) -> Options {
         let select = self.locations.get(location).map(|location| &location.select);
         let age = Duration::from_secs(select.and_then(|select| select.older_than).unwrap_or(0));
@@ -38,12 +38,16 @@ impl Sweep {
         };
         let mut options = Options { only_leftovers: self.options.only_leftovers.map(before), ..self.options.clone() };
         let Some(closed) = select.and_then(|select| select.closed.as_ref()) else { return options };
-        if self.scope() == Scope::Leftovers {
-            // Nothing was made at the start of 1970, so a stack that belongs to no closed preview loses no leftover.
-            let dates = closed.find(stack, region).map(|(preview, _)| preview.made_within);
-            options.made_within = Some(dates.unwrap_or(MadeWithin { from: Instant::EPOCH, until: Instant::EPOCH }));
-        } else {
-            options.spares_imported = closed.deletes_everything;
+        let preview = closed.find(stack, region).map(|(preview, _)| preview);
+        options.pull_request = preview.map(|preview| ForPullRequest {
+            repository: closed.repository,
+            number: preview.number,
+            removes_any_protection: self.options.remove_protection,
+        });
+        if closed.deletes_everything {
+            options.made_within = Some(preview.map_or(MadeWithin::NEVER, |preview| preview.made_within));
+            // With those dates, this lifts only a protection that the template has set.
+            options.remove_protection = true;
         }
         options
     }

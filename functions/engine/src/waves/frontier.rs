@@ -226,7 +226,7 @@ pub(super) fn asks_for_keys(record: &RunRecord, graph: &Graph, links: &Links<'_>
 pub(super) fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     let run = &record.run;
     // Someone may have adopted any leftover.
-    if run.scope() == Scope::Leftovers {
+    if run.scope() == Scope::Leftovers || row.check.needs_proof {
         return true;
     }
     let is_thorough = run.checks_as_plan() || bound::is_checked(record, row);
@@ -259,7 +259,7 @@ pub(super) fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
 /// Whether a delete has to check the guards before it begins: they may have changed since the last check.
 pub(super) fn needs_check(record: &RunRecord, row: &ResourceRecord) -> bool {
     // The delete itself asks for blockers.
-    let has_guard = ebb_catalog::has_preflight(&row.resource_type);
+    let has_guard = ebb_catalog::has_preflight(&row.resource_type) || row.check.needs_proof;
     has_guard && !is_checked(record, row) && row.delete.callback_context.is_empty() && has_preflight(record, row)
 }
 

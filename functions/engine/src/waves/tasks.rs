@@ -8,6 +8,7 @@ use ebb_model::cdkd::kms::can_encrypt;
 use super::{bound, cloudformation, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::critical_path::CriticalPath;
 use crate::needs::{Links, asks_for_copies, staying_records};
+use crate::retention::origin::admitted_by_template;
 use crate::stored::record::DeleteRecord;
 use crate::{Graph, ResourceRecord, RetainedCheck, RunRecord, Task, TaskMode};
 
@@ -85,6 +86,9 @@ pub(super) fn in_flight(
                 ..row.delete.callback_context.clone()
             },
             own_since: row.check.own_since,
+            needs_proof: row.check.needs_proof,
+            made: record.traces.made.get(&graph.nodes()[n].id).copied().filter(|_| row.check.needs_proof),
+            admitted: admitted_by_template(&record.run, graph.nodes(), &links, n),
             staying_records: staying_records(record, &links, &rows, n),
             asks_for_copies: is_of_copies
                 || (row.check.is_in_flight || row.status.is_settled()) && asks_for_copies(record, &links, n),

@@ -131,6 +131,8 @@ codes! {
     NotReleased => "Start again at the time that the reason names, or set resourceTimeout to wait longer",
     /// The teardown is bound to a plan that does not delete this resource.
     NotInPlan => "Make a new plan and read it, then start again with that plan",
+    /// Since the teardown began, someone has kept the stack, or has reopened or labelled its pull request.
+    Objected => "If the stack is wanted, deploy it again. Otherwise start again when the keep has ended",
     /// Ebb itself needs the resource for this teardown.
     OwnResource => "Tear this stack down from another installation: Ebb needs this resource for its own work",
     /// The resource's deletion protection is on.
@@ -147,6 +149,8 @@ codes! {
     Retained,
     /// `retainResources` names the resource, or has named it in an earlier run.
     RetainedByRequest,
+    /// The data has a deletion protection or a share that its template has not set, so `delete-everything` leaves it.
+    SetByHand => "Ask who has set that. If no one needs the data, end the protection or the share, and the next night deletes it. To retain it, dismiss it",
     /// Another stack also records the resource, or something in it.
     Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
     /// The account's quota has no room for the final snapshots of the run.
@@ -162,7 +166,7 @@ codes! {
     /// Nothing proves that the resource with this name in AWS is still the recorded one. This can happen to a leftover, to an
     /// imported inline policy, and to what a failed deployment or a replacement has left.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if [ConfirmResources] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
-    /// Ebb cannot prove that a deployment of the preview has made the leftover, so `delete-everything` leaves it.
+    /// Ebb cannot prove that a deployment of the preview has made the resource, so `delete-everything` leaves it.
     UnprovenOrigin => "Look at it in AWS. If no one needs it, delete it as any other leftover. To retain it, dismiss it",
     /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",
@@ -257,6 +261,7 @@ impl Code {
             | Code::NotChecked
             | Code::NotInPlan
             | Code::NotReleased
+            | Code::Objected
             | Code::ResourceTimeout
             | Code::Shared
             | Code::StateNotFound
@@ -270,6 +275,7 @@ impl Code {
             | Code::RecordGone
             | Code::Retained
             | Code::RetainedByRequest
+            | Code::SetByHand
             | Code::StillNeeded
             | Code::UnprovenOrigin => return None,
         })

@@ -5,6 +5,7 @@ pub mod current;
 pub mod denial;
 pub mod encrypted;
 pub mod progress;
+pub mod sharing;
 pub mod snapshot;
 pub mod standing;
 
@@ -135,6 +136,11 @@ pub trait Provider: Send + Sync {
     /// Reads who else has a leftover. A provider that cannot ask deletes none.
     async fn standing(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         Err(DeleteError::fatal(crate::Code::NoProvider, "this provider cannot ask who has a leftover"))
+    }
+
+    /// Reads the other accounts that the resource's policy [admits](sharing::admitted). A provider without policies finds none.
+    async fn shared_with(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Vec<String>, DeleteError> {
+        Ok(Vec::new())
     }
 
     /// The part of [`Self::standing`] that CloudFormation tells. A provider without that service finds no stack.

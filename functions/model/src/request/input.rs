@@ -7,14 +7,14 @@ use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserialize
 use serde::forward_to_deserialize_any;
 use serde_json::value::RawValue;
 
-use super::MadeWithin;
 use super::context::{self, RequestContext};
+use super::{ForPullRequest, MadeWithin};
 use crate::json::members::Members;
 use crate::text::nearest::nearest;
 use crate::{Result, RunError, RunResult, text};
 
 /// Only `ebb previews delete` sets these, so no message offers them.
-const PRIVATE_FIELDS: [&str; 3] = [MadeWithin::FIELD, "sparesImported", "closed"];
+const PRIVATE_FIELDS: [&str; 3] = [MadeWithin::FIELD, ForPullRequest::FIELD, "closed"];
 
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";

@@ -95,7 +95,6 @@ fn readable_options(input: &Value) -> Options {
         options.only_leftovers.get_or_insert(OnlyLeftovers::All);
     }
     options.made_within = field(input, MadeWithin::FIELD);
-    options.spares_imported = field(input, "sparesImported");
     options.for_a_person()
 }
 

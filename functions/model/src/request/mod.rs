@@ -27,7 +27,7 @@ pub use execution_name::{
 };
 pub use force_unlock::ForceUnlockRequest;
 use input::{Input, InputKind, invalid, require};
-pub use made_within::MadeWithin;
+pub use made_within::{ForPullRequest, MadeWithin};
 pub use names::{check_location, check_stack, check_target, fault_of_stack_name};
 pub use only_leftovers::OnlyLeftovers;
 pub use options::{MAX_LOCK_WAIT, Options};

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{MadeWithin, OnlyLeftovers, ResourceTimeout};
+use super::{ForPullRequest, MadeWithin, OnlyLeftovers, ResourceTimeout};
 use crate::request::input::require;
 use crate::{RequestOption, Result, Scope};
 
@@ -56,14 +56,14 @@ pub struct Options {
     /// `["45m", "AWS::RDS::DBCluster=3h"]`. Only a value for its type shortens the time of a slow type.
     #[serde(skip_serializing_if = "ResourceTimeout::is_empty")]
     pub resource_timeout: ResourceTimeout,
-    /// Delete only the leftovers that a deployment has made within these dates. Only Ebb's own command sets it.
+    /// Delete only the data and the retained resources that a deployment has made within these dates. Only Ebb's own command sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "testing", schemars(skip))]
     pub made_within: Option<MadeWithin>,
-    /// Let `deleteRetained` spare the data that someone has imported. Only Ebb's own command sets it.
-    #[serde(skip_serializing_if = "crate::json::is_default")]
+    /// The pull request whose preview this is. Only Ebb's own command sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "testing", schemars(skip))]
-    pub spares_imported: bool,
+    pub pull_request: Option<ForPullRequest>,
 }
 
 impl Options {
@@ -73,11 +73,6 @@ impl Options {
         require(self.delete_data || !self.delete_retained, RequestOption::DeleteRetained.field(), rule)?;
         let rule = "leaves the stack's events as they are, so take `purgeEvents` out of the input";
         require(self.scope() == Scope::Stack || !self.purge_events, RequestOption::OnlyLeftovers.field(), rule)?;
-        require(
-            self.scope() == Scope::Leftovers || self.made_within.is_none(),
-            MadeWithin::FIELD,
-            "works only with `onlyLeftovers`",
-        )?;
         self.resource_timeout.check()?;
         require(
             self.lock_wait <= MAX_LOCK_WAIT,
@@ -86,13 +81,22 @@ impl Options {
         )
     }
 
-    /// Returns the options that advice may repeat. No person sets `madeWithin` or `sparesImported`, and without these limits
-    /// `deleteRetained` would also take what is not the preview's.
+    /// Returns the options that advice may repeat. No person sets `madeWithin`, and without that limit the options of
+    /// `delete-everything` would also take what is not the preview's, or what someone has protected.
     pub fn for_a_person(self) -> Options {
-        match self.made_within {
-            Some(_) => Options { only_leftovers: self.only_leftovers, ..Options::default() },
-            None => Options { delete_retained: self.delete_retained && !self.spares_imported, spares_imported: false, ..self },
+        let options = Options { made_within: None, pull_request: None, ..self.clone() };
+        match (self.made_within, self.scope()) {
+            (None, _) => options,
+            (Some(_), Scope::Leftovers) => Options { only_leftovers: self.only_leftovers, ..Options::default() },
+            (Some(_), Scope::Stack) => {
+                Options { delete_retained: false, remove_protection: false, skip_final_snapshot: false, ..options }
+            }
         }
+    }
+
+    /// Says whether the run leaves data whose deletion protection a person has switched on.
+    pub fn spares_protection_by_hand(&self) -> bool {
+        self.made_within.is_some() && !self.pull_request.is_some_and(|pull| pull.removes_any_protection)
     }
 
     /// Switches an option on. It ignores one that takes a value.

@@ -42,7 +42,7 @@ fn every_field_is_read() {
         request.options,
         Options {
             made_within: None,
-            spares_imported: false,
+            pull_request: None,
             remove_protection: true,
             delete_data: true,
             delete_retained: false,

@@ -20,7 +20,7 @@ impl StackWords<'_> {
             }
             Keeping::TooLate(_) => {
                 format!(
-                    "the keep is set until {until}, but a teardown of {name} has already begun, and the keep does not stop it"
+                    "the keep is set until {until}, but a teardown of {name} has already begun, and the keep stops only the deletes of data that it has not started"
                 )
             }
         };

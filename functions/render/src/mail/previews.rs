@@ -10,17 +10,28 @@ use super::{Notification, Subject};
 
 /// Leaves room for a dozen stacks, each with its cause and its commands.
 const LONGEST_MESSAGE: usize = 16 * 1024;
+/// A state machine takes an input of 256 KiB, in which JSON can double a text.
+const LONGEST_MAIL: usize = 96 * 1024;
 
-/// Returns the input for the state machine that sends mails. It has no event, because no execution has ended.
-pub fn attention_mail(app: &str, repository: &str, number: u64, account: &str, message: &str) -> Value {
+/// Returns the input for the state machine that sends mails. It has no event, because no execution has ended. `previews` are the
+/// numbers of the pull requests, each with its message.
+pub fn attention_mail(app: &str, repository: &str, account: &str, previews: &[(u64, &str)]) -> Value {
     let repository = text::brief(repository, 255);
-    let lines = Vec::from_iter(text::cut(message, LONGEST_MESSAGE).lines().map(text::display));
+    let room = LONGEST_MESSAGE.min(LONGEST_MAIL / previews.len().max(1));
+    let mut messages = Vec::new();
+    for (_, message) in previews {
+        messages.push(Vec::from_iter(text::cut(message, room).lines().map(text::display)).join("\n"));
+    }
+    let (what, these) = match previews {
+        [(number, _)] => (format!("the preview of pull request {number} needs attention"), "this preview"),
+        _ => (format!("{} previews need attention", previews.len()), "these previews"),
+    };
     json!({
-        "subject": subject_line(&format!("{app}: {repository}"), &format!("the preview of pull request {number} needs attention")),
+        "subject": subject_line(&format!("{app}: {repository}"), &what),
         "text": format!(
-            "This needs attention.\n\n{}\n\nRepository: {repository}\nAccount: {account}\n\nEbb sends no further mail about this \
-             preview, unless the cause changes.\n",
-            lines.join("\n")
+            "This needs attention.\n\n{}\n\nRepository: {repository}\nAccount: {account}\n\nEbb sends no further mail about \
+             {these}, unless the cause changes.\n",
+            messages.join("\n\n\n")
         ),
         "attributes": MailKind::Attention.attributes([]),
     })

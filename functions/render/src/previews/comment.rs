@@ -6,6 +6,9 @@ use super::Row;
 use super::ends::{MOST_NAMED, remainder_in_words, why_it_stays};
 
 const DELETED: &str = "**Deleted**";
+/// One of these stands between a stack and its deleted data. A stack that is deleted in part is also among those that stay.
+const WHOLE: &str = ", with ";
+const IN_PART: &str = " in part: ";
 /// GitHub takes 65,536 characters, and a line has at most 1,000.
 const MOST_LINES: usize = 25;
 
@@ -28,9 +31,14 @@ pub fn body(marker: &str, row: &Row, earlier: Option<&str>) -> String {
     }
     for one in &row.deleted {
         let data = Vec::from_iter(one.data.iter().map(|name| code(name)));
-        let with_data = if data.is_empty() { String::new() } else { format!(", with {}", text::first(&data, MOST_NAMED, ", ")) };
+        let word = if row.left.has(&one.stack) { IN_PART } else { WHOLE };
+        let with_data = if data.is_empty() { String::new() } else { format!("{word}{}", text::first(&data, MOST_NAMED, ", ")) };
         let name = format!("- {}", code(&one.stack.stack));
-        match deleted.iter_mut().find(|line| line.starts_with(&name)) {
+        let mut known = deleted.iter_mut().find(|line| line.starts_with(&name));
+        if let Some(line) = &mut known {
+            **line = line.replace(IN_PART, word);
+        }
+        match known {
             Some(line) if line.contains(&with_data) => {}
             Some(line) => *line += &with_data,
             None => deleted.push(name + &with_data),

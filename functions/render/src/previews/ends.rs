@@ -80,12 +80,13 @@ impl Words {
     /// The end of `--delete-everything`. `has_deleted` says whether this run has deleted a stack or a leftover, or would.
     pub fn with_leftovers(&self, preview: &Preview, swept: &Swept, has_deleted: bool) -> Verdict {
         let mut sentences = Vec::new();
+        // What stays for a cause that Ebb knows needs one mail. A red job each night would add nothing to that.
         let mut is_stuck = false;
         for list in preview.leftovers.iter().filter(|list| !swept.held.contains(&list.stack)) {
             let is_unexpected =
                 |one: &&Remainder| one.standing.needs_attention() || !self.is_plan && !one.standing.stays_on_purpose();
             for one in list.remains.iter().filter(is_unexpected) {
-                is_stuck |= !list.is_ambiguous && matches!(one.standing, Standing::Stuck | Standing::Deletable);
+                is_stuck |= !list.is_ambiguous && (one.standing == Standing::Deletable || swept.has_failed());
                 let why = match &one.why {
                     _ if list.is_ambiguous => "its stack also fits another pull request".to_owned(),
                     Some(why) => text::display(&with_flags(why)),
@@ -178,6 +179,26 @@ impl Words {
         Verdict { public: next, ..reopened.saying(Level::Warning, format!("{lost}{rest} {next}")) }
     }
 
+    /// Someone has stopped a sweep of the run. `swept` is the last one of this preview, if it `has_begun`.
+    pub fn stopped(&self, has_begun: bool, deleted: &[Deleted], swept: &Swept) -> Verdict {
+        let mut sentences = vec!["Someone has stopped the run.".to_owned()];
+        sentences.extend(lost_in_words(deleted));
+        if !swept.endangered.is_empty() {
+            sentences.push(format!("This data may be lost: {}.", swept.endangered.join("; ")));
+        }
+        let (headline, public) = match has_begun {
+            true => ("may be deleted in part", "Someone has stopped its teardown. The next night deletes the rest."),
+            false => ("is not deleted", "Someone has stopped the run. The next night deletes it."),
+        };
+        if has_begun {
+            sentences.push("A stack may be deleted in part: ebb history says what is gone.".to_owned());
+        }
+        sentences.push("The next night goes on, unless someone keeps the preview or gives it the label.".to_owned());
+        let failed = Verdict::unanswered(RunResult::Interrupted, sentences.join(" "));
+        // The stopped sweep sends its own mail. Only a preview that has lost something gets a comment.
+        Verdict { headline: headline.to_owned(), public, is_undecided: !has_begun, ..failed }
+    }
+
     /// Adds to the verdict of a preview that `stays` what its teardown had `deleted` before someone kept or labelled it.
     pub fn stays_in_part(&self, stays: Verdict, deleted: &[Deleted]) -> Verdict {
         let Some(lost) = lost_in_words(deleted) else { return stays };
@@ -197,6 +218,8 @@ pub(super) fn why_it_stays(standing: Standing) -> &'static str {
         Standing::Saved => "someone has saved it, or data that needs it",
         Standing::Needed => "something else needs it",
         Standing::ForAccount => "others in the account can rely on it",
+        Standing::OnlyUsed => "the preview has only written to it",
+        Standing::SetByHand => "someone has protected or shared it, or data that needs it",
         Standing::AwsBackups => "AWS retains these backups",
         Standing::OtherDates => "its dates do not fit this pull request",
         Standing::Unproven => "Ebb cannot prove that it is the preview's",

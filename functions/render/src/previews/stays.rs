@@ -36,7 +36,7 @@ impl Words {
                     stack_in_words(stack)
                 ),
             ),
-            Stay::Grace { until } => grace(&date(*until), expects_night),
+            Stay::Grace { until, is_merged } => grace(&date(*until), *is_merged, expects_night),
             Stay::EndlessLock(stack) => Verdict::failed(
                 RunResult::LockHeld,
                 format!("The lock of {} never expires. If no deployment runs, remove it with ebb unlock.", stack_in_words(stack)),
@@ -105,8 +105,9 @@ impl Words {
     }
 }
 
-fn grace(until: &str, expects_night: bool) -> Verdict {
-    let waiting = Verdict::new(Outcome::Waiting, format!("stays until {until}, because its pull request can be reopened"));
+fn grace(until: &str, is_merged: bool, expects_night: bool) -> Verdict {
+    let why = if is_merged { "it was deployed after the merge" } else { "its pull request can be reopened" };
+    let waiting = Verdict::new(Outcome::Waiting, format!("stays until {until}, because {why}"));
     if expects_night {
         let sentence = "The first night after that deletes it. The label keep-preview keeps it for longer.";
         return Verdict { public: sentence, ..waiting.saying(Level::Notice, sentence) };

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use ebb_engine::sweep::select::{ByItself, Excluded};
 use ebb_engine::sweep::summary::for_preview::is_among;
 use ebb_engine::sweep::summary::{StackReport, SweepOutput, WarningGroup};
-use ebb_model::{Refusal, RunResult, StackRef, WarningKind};
+use ebb_model::request::label::short_path;
+use ebb_model::{Refusal, RunResult, StackRef, WarningKind, text};
 
 use super::stack_in_words;
 use crate::advice::sweep::Commands;
@@ -25,6 +26,8 @@ pub struct Swept {
     pub not_deleted: Vec<String>,
     pub warnings: Vec<String>,
     pub reports: Vec<String>,
+    /// For a stopped sweep: each stack with the data that its teardown was to delete.
+    pub(super) endangered: Vec<String>,
     /// The stacks that a keep or a guardrail holds.
     pub(super) held: BTreeSet<StackRef>,
 }
@@ -58,6 +61,16 @@ impl Swept {
             swept.add_warning(group, stacks);
         }
         swept
+    }
+
+    /// Notes the data that a stopped sweep has `planned` to delete of the preview's `stacks`. It has no output that would say more.
+    pub fn note_stopped(&mut self, planned: &[StackReport], stacks: &BTreeSet<StackRef>) {
+        for report in
+            planned.iter().filter(|report| is_among(stacks, &report.stack, &report.region) && !report.lost_data.is_empty())
+        {
+            let names = Vec::from_iter(report.lost_data.iter().map(|name| short_path(&report.stack, name)));
+            self.endangered.push(text::display(&format!("{} of {}", names.join(", "), report.stack)));
+        }
     }
 
     /// Says whether a teardown may have deleted a part of a stack.

@@ -39,14 +39,7 @@ fn with_remains(standings: &[Standing]) -> Preview {
         unverified: false,
         why: None,
     });
-    let list = ListOfLeftovers {
-        stack: name("Shop-pr-42-Data"),
-        is_ambiguous: false,
-        has_data: true,
-        lock: None,
-        keep: None,
-        remains: remains.collect(),
-    };
+    let list = ListOfLeftovers { has_data: true, remains: remains.collect(), ..ListOfLeftovers::named(name("Shop-pr-42-Data")) };
     Preview { leftovers: vec![list], ..preview(&[]) }
 }
 
@@ -81,7 +74,7 @@ fn each_reason_to_stay_has_its_outcome_and_no_comment_has_a_person_or_another_re
         (Stay::Open, Outcome::Open, None, None),
         (Stay::Labelled, Outcome::Kept, Some(Level::Notice), None),
         (Stay::Kept { stack: api.clone(), who: "Anastasia".to_owned(), until: T }, Outcome::Kept, Some(Level::Notice), None),
-        (Stay::Grace { until: T }, Outcome::Waiting, Some(Level::Notice), None),
+        (Stay::Grace { until: T, is_merged: false }, Outcome::Waiting, Some(Level::Notice), None),
         (Stay::Locked { stack: api.clone(), lock }, Outcome::Busy, Some(Level::Warning), None),
         (Stay::OpenElsewhere(other), Outcome::Doubtful, Some(Level::Warning), Some(Attention::OtherRepository)),
         (
@@ -115,9 +108,12 @@ fn a_close_fails_at_a_lock_that_a_night_only_skips_and_neither_sends_a_mail() {
 
 #[test]
 fn a_grace_without_a_night_warns_and_needs_attention() {
-    let verdict = words(true).stays(&Stay::Grace { until: T }, &preview(&[]), false);
+    let verdict = words(true).stays(&Stay::Grace { until: T, is_merged: false }, &preview(&[]), false);
     assert_eq!((verdict.exit_code, verdict.level, verdict.attention), (0, Some(Level::Warning), Some(Attention::NoNight)));
     assert_eq!(verdict.headline, "stays until Sat, 9 Jan 2027 at 09:00 UTC, because its pull request can be reopened");
+    assert!(
+        words(true).stays(&Stay::Grace { until: T, is_merged: true }, &preview(&[]), true).headline.ends_with("after the merge")
+    );
 }
 
 #[test]
@@ -127,15 +123,13 @@ fn only_leftovers_that_stay_without_a_purpose_need_attention() {
             words(false).with_leftovers(&with_remains(&[Standing::PendingDeletion, standing]), &Swept::default(), has_deleted);
         (verdict.outcome, verdict.exit_code, verdict.attention.is_some())
     };
-    for standing in [Standing::Saved, Standing::Needed, Standing::ForAccount, Standing::AwsBackups] {
+    for standing in [Standing::Saved, Standing::Needed, Standing::ForAccount, Standing::OnlyUsed, Standing::AwsBackups] {
         assert_eq!([end(standing, true), end(standing, false)], [(Outcome::Deleted, 0, false), (Outcome::Gone, 0, false)]);
     }
-    for standing in [Standing::Unproven, Standing::OtherDates] {
+    for standing in [Standing::Unproven, Standing::OtherDates, Standing::SetByHand, Standing::Stuck] {
         assert_eq!([end(standing, true), end(standing, false)], [(Outcome::Deleted, 0, true), (Outcome::Doubtful, 0, true)]);
     }
-    for standing in [Standing::Stuck, Standing::Deletable] {
-        assert_eq!(end(standing, true), (Outcome::Failed, 2, true));
-    }
+    assert_eq!(end(Standing::Deletable, true), (Outcome::Failed, 2, true));
 }
 
 #[test]
@@ -178,6 +172,25 @@ fn the_comment_keeps_what_earlier_runs_have_deleted_since_the_same_close() {
     );
     assert_eq!(comment("Shop-pr-42-Data", T, Some(&second)), second);
     assert!(!comment("Shop-pr-42-Data", T + Duration::from_millis(1), Some(&first)).contains("Api"));
+}
+
+#[test]
+fn the_comment_does_not_call_a_stack_deleted_that_has_only_lost_data() {
+    let deleted =
+        |data: &[&str]| vec![Deleted { stack: name("Data"), data: data.iter().map(|name| (*name).to_owned()).collect() }];
+    let first = comment::body("", &row(words(true).success(), preview(&["Data"]), deleted(&["table Orders"]), T), None);
+    assert!(first.ends_with("- `Data` in part: `table Orders`\n\n**Stays**\n\n- `Data`"), "{first}");
+    let second = comment::body("", &row(words(true).success(), preview(&[]), deleted(&[]), T), Some(&first));
+    assert!(second.ends_with("**Deleted**\n\n- `Data`, with `table Orders`"), "{second}");
+}
+
+#[test]
+fn one_mail_names_all_previews_and_fits_into_an_execution() {
+    let message = format!("The preview stays.\n{}", "\"".repeat(20_000));
+    let previews = Vec::from_iter((0..500).map(|number| (number, message.as_str())));
+    let mail = crate::mail::previews::attention_mail("ebb", "acme/shop", "123456789012", &previews);
+    assert!(mail["subject"].as_str().unwrap().ends_with("500 previews need attention") && mail.to_string().len() < 250 << 10);
+    assert_eq!(mail["text"].as_str().unwrap().matches("The preview stays.").count(), 500);
 }
 
 #[test]

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_engine::graph::Reasons;
-use ebb_engine::leftovers::{blocks_deployment, note_made};
+use ebb_engine::leftovers::blocks_deployment;
 use ebb_engine::log_groups::earlier::{earlier_log_groups, log_groups_of};
 use ebb_engine::orphans::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_engine::retention::causes::doubts;
 use ebb_engine::retention::outside_data::{WrittenKeys, bucket_name};
 use ebb_engine::stored::record::OutsideData;
 use ebb_engine::{Graph, Node, RunRecord, migrate};
-use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, Made, PastRun, TriedCreate, Unrecorded};
+use ebb_model::cdkd::history::{AliasTarget, EarlierKeys, History, PastRun, TriedCreate, Unrecorded};
 use ebb_model::cdkd::identity::identities;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
@@ -20,6 +20,7 @@ use ebb_store::leftovers::still_left::recorded_among;
 use ebb_store::record::reconcile::Files;
 use ebb_store::try_at_once;
 
+use super::origin::{self, Proofs};
 use crate::deps::PlannerDeps;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::{detached, run_scope};
@@ -48,15 +49,14 @@ pub(super) struct Found {
     /// The data that has moved to other stacks, except buckets, which are among `written_keys`.
     pub(super) moved_data: Vec<OutsideData>,
     tried_creates: Vec<TriedCreate>,
-    /// When deployments have made the resources of the run, by their IDs.
-    made: BTreeMap<String, Made>,
+    proofs: Proofs,
     /// Whether the stack has a state, and its events show no successful deployment.
     lacks_success: bool,
     /// Why there may be more.
     gaps: Vec<String>,
     /// The data whose template may say `Retain`. Empty with `deleteRetained`.
     pub(super) without_policy: Reasons,
-    /// The keys that a history leaves in doubt, and the imported data that the request spares.
+    /// The keys that a history leaves in doubt.
     pub(super) doubtful: Reasons,
 }
 
@@ -69,7 +69,7 @@ pub(super) async fn find(
     nodes: &[Node],
     surveyed: &Surveyed,
     events: &Events,
-    versions: Versions,
+    mut versions: Versions,
 ) -> Result<Found> {
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
@@ -94,8 +94,7 @@ pub(super) async fn find(
     if !gaps.is_empty() {
         history.note_gap();
     }
-    let made = nodes.iter().filter_map(|node| Some((node.id.clone(), history.made(&node.row)?))).collect();
-    let imported = doubts::imported(nodes, at.run, states.get(at.run.stack.as_str()).copied(), &history);
+    let proofs = Box::pin(origin::find(at, files, nodes, &mut history, &versions)).await?;
     let earlier_keys = history.earlier_keys();
     let mut written_keys = history.written_keys();
     let alias_targets = history.alias_targets();
@@ -143,8 +142,7 @@ pub(super) async fn find(
             ));
         }
     }
-    let mut doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
-    doubtful.extend(imported);
+    let doubtful = gaps.first().map(|gap| doubts::keys_without_history(nodes, gap)).unwrap_or_default();
     Ok(Found {
         candidates,
         log_rows,
@@ -154,7 +152,7 @@ pub(super) async fn find(
         dropped_buckets,
         moved_data,
         tried_creates,
-        made,
+        proofs,
         lacks_success,
         gaps,
         without_policy,
@@ -169,9 +167,7 @@ impl Found {
         if !self.candidates.is_empty() {
             describe(record, graph, &self.candidates);
         }
-        if !record.run.dry_run {
-            note_made(record, graph, self.made, &self.log_rows);
-        }
+        self.proofs.note(record, graph, &self.log_rows);
         record.traces.log_groups = earlier_log_groups(self.log_rows);
         let mut created = BTreeSet::new();
         let mut failed = BTreeMap::new();

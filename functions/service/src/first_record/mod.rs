@@ -11,6 +11,7 @@ pub(crate) mod foresee;
 mod last_failure;
 mod leftovers;
 pub(crate) mod old_versions;
+mod origin;
 mod other_histories;
 mod outside_data;
 mod saved_leftovers;

@@ -55,6 +55,9 @@ pub async fn list(site: &Site, wanted: &Wanted, deps: &OverviewDeps) -> Result<P
     for (list, _) in &mut lists {
         list.lock = stored.lock(&list.stack).map(lock_of_preview);
         list.keep = stored.find_keep(&site.key(&list.stack), deps.services.clock.now()).as_ref().map(keep_of_preview);
+        if wanted.with_all_pushes {
+            list.pushes.extend(deps.index.runs.all_pushes(&*site.bucket, &stored.runs, &list.stack).await);
+        }
     }
     answer.previews = reader.by_number(stacks, lists);
     if let Some(numbers) = &wanted.numbers {
@@ -155,22 +158,24 @@ impl Reader<'_> {
         for StackList { stack, list } in lists {
             let numbers = self.patterns.numbers(&stack.stack);
             let within = wanted.made_within.iter().find(|(number, _)| numbers.contains(number)).map(|(_, within)| *within);
+            let mut pushes = BTreeSet::new();
             let mut remains = match list {
-                Ok(list) => sort_remains(&list, within.unwrap_or(ANY_TIME), now),
+                Ok(list) => {
+                    pushes.extend(list.entries.iter().filter_map(|entry| Some(entry.facts.made?.last_deployed_at)));
+                    sort_remains(&list, within.unwrap_or(ANY_TIME), now)
+                }
                 Err(error) if error.can_pass() => return Err(unusable(error)),
                 Err(_) => vec![unreadable(&stack)],
             };
             remains.retain(|one| one.id == unreadable(&stack).id || still_left.contains(&(&stack, &one.id, &one.physical_id)));
-            let is_settled = remains.iter().all(|one| one.standing.stays_on_purpose());
+            let is_settled = !remains.iter().any(|one| one.standing.can_change());
             if remains.is_empty() || is_settled && wanted.leftovers == WithLeftovers::Unsettled {
                 continue;
             }
             let has_data = remains.iter().any(|one| one.holds_data);
             let remains = if within.is_some() { remains } else { Vec::new() };
-            found.push((
-                ListOfLeftovers { stack, is_ambiguous: numbers.len() > 1, has_data, lock: None, keep: None, remains },
-                numbers,
-            ));
+            let is_ambiguous = numbers.len() > 1;
+            found.push((ListOfLeftovers { is_ambiguous, has_data, pushes, remains, ..ListOfLeftovers::named(stack) }, numbers));
         }
         Ok(found)
     }

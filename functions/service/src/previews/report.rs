@@ -1,4 +1,5 @@
-//! Stores what a run of `ebb previews delete` has seen, and sends one mail for a preview that has begun to need attention.
+//! Stores what a run of `ebb previews delete` has seen, and sends one mail for all previews that have begun to need attention. SNS
+//! suspends the subscription of an address that gets more than ten mails in a second.
 
 use std::collections::BTreeSet;
 
@@ -6,23 +7,25 @@ use ebb_api::previews::{Need, Report, Seen};
 use ebb_engine::previews::records::{self, Attention, Record, Records};
 use ebb_model::{Instant, Result, text};
 use ebb_render::mail::previews::attention_mail;
-use ebb_store::{at_once, previews};
+use ebb_store::previews;
 use serde_json::json;
 
 use crate::overview::OverviewDeps;
 use crate::overview::site::Site;
 
-/// Returns a warning for each mail that could not be sent. The next report tries that mail again.
+/// Returns a warning if the mail could not be sent. The next report tries it again.
 pub async fn report(site: &Site, report: &Report, deps: &OverviewDeps) -> Result<Vec<String>> {
     let now = deps.services.clock.now();
     let (mut warnings, mut unsent) = (Vec::new(), BTreeSet::new());
     let new = new_needs(site, report).await?;
-    let mails: Vec<_> = new.iter().map(|need| send_mail(need, site, report, deps)).collect();
-    for (need, sent) in new.iter().zip(at_once(mails).await) {
-        if let Err(error) = sent {
-            unsent.insert(need.seen.number);
-            warnings.push(format!("Ebb could not send the mail about pull request {}: {}", need.seen.number, error.message));
-        }
+    if let Err(error) = send_mail(&new, site, report, deps).await {
+        unsent.extend(new.iter().map(|need| need.seen.number));
+        let numbers = Vec::from_iter(unsent.iter().map(u64::to_string));
+        warnings.push(format!(
+            "Ebb could not send the mail about pull request {}: {}",
+            text::first(&numbers, 10, ", "),
+            error.message
+        ));
     }
     let edit = |records: &mut Records| note(records, report, &unsent, now);
     previews::change(&*site.bucket, &*deps.services.clock, &site.prefix, &report.repository, edit).await?;
@@ -51,16 +54,18 @@ async fn new_needs<'a>(site: &Site, report: &'a Report) -> Result<Vec<NewNeed<'a
     Ok(needs)
 }
 
-/// Starts the state machine that sends mails. Its execution is named after the close and the cause, so that two runs at the same
-/// time send one mail.
-async fn send_mail(need: &NewNeed<'_>, site: &Site, report: &Report, deps: &OverviewDeps) -> Result<()> {
+/// Starts the state machine that sends mails. Its execution is named after the closes and their causes, so that two runs at the
+/// same time send one mail.
+async fn send_mail(needs: &[NewNeed<'_>], site: &Site, report: &Report, deps: &OverviewDeps) -> Result<()> {
     let Some(topic) = deps.guardrails.result_topic.as_deref().filter(|topic| !topic.is_empty()) else { return Ok(()) };
-    let NewNeed { seen, cause, message } = need;
-    let about = json!([site.bucket.name(), site.prefix, report.repository.id, report.scope, seen.state, cause]);
+    let Some(first) = needs.first() else { return Ok(()) };
+    let causes = Vec::from_iter(needs.iter().map(|need| json!([need.seen.number, need.seen.state, need.cause])));
+    let about = json!([site.bucket.name(), site.prefix, report.repository.id, report.scope, causes]);
     let digest: String = text::digest(about.to_string().as_bytes()).chars().take(24).collect();
-    let notification = attention_mail(deps.settings.app(), &report.repository.name, seen.number, &site.account, message);
+    let previews = Vec::from_iter(needs.iter().map(|need| (need.seen.number, need.message)));
+    let notification = attention_mail(deps.settings.app(), &report.repository.name, &site.account, &previews);
     let input = json!({"topic": topic, "notification": notification});
-    deps.machines.start_notification(&format!("pull-request-{}-{digest}", seen.number), &input).await
+    deps.machines.start_notification(&format!("pull-request-{}-{digest}", first.seen.number), &input).await
 }
 
 /// Applies the report to the records. A preview whose mail is `unsent` keeps its earlier cause, so that the mail is tried again.

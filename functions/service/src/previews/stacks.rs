@@ -16,11 +16,11 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
         let Some((records, record)) = found.into_iter().max_by_key(|(_, record)| (record.is_in_use(), record.seen_at)) else {
             continue;
         };
-        let attention = if stack.is_kept() { None } else { record.attention };
+        let attention = if stack.is_kept() { None } else { record.attention_at(now) };
         let due_at = record.grace_until.max(stack.kept_until()).unwrap_or(Instant::EPOCH);
         let night = records.night_after(&record.scope, if record.is_in_use() { now } else { due_at }, now);
         let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
-        let goes_at = if record.is_in_use() || record.attention.is_some() || is_held { None } else { night };
+        let goes_at = if record.is_in_use() || record.attention_at(now).is_some() || is_held { None } else { night };
         // The sweep of the command is running now. It starts no stack whose pull request is in use again.
         let own_sweeps = [sweep_name(None), sweep_name(Some(record.number))];
         let is_in_own_sweep = matches!(&stack.next, Some(Next::Announced { sweep, .. }) if own_sweeps.contains(sweep));

@@ -2,6 +2,7 @@
 
 use ebb_engine::stored::list::Entry;
 use ebb_engine::{RunRecord, Status};
+use ebb_model::request::MadeWithin;
 use ebb_model::{Instant, Layout, Run, RunResult, StackKey, StateDoc};
 use ebb_store::leftovers;
 use ebb_testing::{RealBucket, RecordedHistory};
@@ -127,9 +128,10 @@ async fn the_events_of_its_earlier_parent_show_whether_a_moved_stack_has_made_it
             torn_down(&fixture, "Shop-pr-4-Api").await;
         }
         let mut run = Run { timestamp: NOW, ..run_of(MOVED) };
-        (run.options.delete_data, run.options.delete_retained, run.options.spares_imported) = (true, true, true);
+        (run.options.delete_data, run.options.delete_retained, run.options.made_within) = (true, true, Some(MadeWithin::NEVER));
         let record = tear_down(&fixture, run, &[]).await;
-        let expected = if is_imported { Status::Retained } else { Status::Deleted };
-        assert_eq!(record.resources[&format!("{MOVED}/Orders")].status, expected, "{is_parent_deleted}");
+        let id = format!("{MOVED}/Orders");
+        assert!(record.resources[&id].check.needs_proof);
+        assert_eq!(record.traces.made.contains_key(&id), !is_imported, "{is_parent_deleted}");
     }
 }

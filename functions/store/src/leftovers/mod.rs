@@ -130,8 +130,8 @@ pub async fn check_stack(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, guar
         states.insert(key.stack, StateDoc::parse_to_read(&root.body, Layout::Regional)?);
     }
     let states = Vec::from_iter(states.iter().map(|(stack, state)| (stack.as_str(), state)));
-    // `delete-everything` removes the protection of a resource, but never that of a stack.
-    let lifts_protection = run.options.remove_protection && run.options.made_within.is_none();
+    // By itself, `delete-everything` removes the protection of a resource, but never that of a stack.
+    let lifts_protection = run.options.remove_protection && !run.options.spares_protection_by_hand();
     guardrails.check_next_life(&run.stack, &states, lifts_protection)?;
     Ok(state.and_then(|state| state.kms_key))
 }

@@ -40,6 +40,7 @@ pub(super) struct FakeProvider {
     pub(super) created_at: Mutex<Option<Instant>>,
     pub(super) oldest_object: Mutex<Option<Instant>>,
     pub(super) protection: Mutex<Option<String>>,
+    pub(super) shared_with: Mutex<Vec<String>>,
     /// How long each call takes.
     pub(super) takes_ms: AtomicU64,
 }
@@ -74,6 +75,10 @@ impl Provider for FakeProvider {
 
     async fn protection(&self, _: &Resource, _: &Context<'_>) -> Result<Option<String>, DeleteError> {
         Ok(self.protection.lock().unwrap().clone())
+    }
+
+    async fn shared_with(&self, _: &Resource, _: &Context<'_>) -> Result<Vec<String>, DeleteError> {
+        Ok(self.shared_with.lock().unwrap().clone())
     }
 
     async fn standing(&self, _: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
@@ -182,6 +187,9 @@ pub(crate) fn fixture() -> Fixture {
     let task = Task {
         stack_question: None,
         own_since: Instant::EPOCH,
+        needs_proof: false,
+        made: None,
+        admitted: Vec::new(),
         staying_records: Vec::new(),
         id: "Orders/Queue".into(),
         resource_type: "AWS::SQS::Queue".into(),

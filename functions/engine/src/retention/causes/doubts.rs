@@ -5,13 +5,12 @@
 //! deleted, so the reader notices. A later run with `deleteRetained` deletes the bucket, so that role holds nothing for ever.
 
 use ebb_catalog::parts::is_store;
-use ebb_model::cdkd::history::{History, PastRun};
+use ebb_model::cdkd::history::PastRun;
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::{Code, Instant, RequestOption, Row, Run, StateDoc, text};
+use ebb_model::{Code, Instant, RequestOption, Row, StateDoc, text};
 
 use super::Evidence;
 use crate::graph::Reasons;
-use crate::graph::fate::released;
 use crate::marks::key_holders::outside_key_holders;
 use crate::needs::own_keys;
 use crate::neighbours::shared_with_accounts;
@@ -41,10 +40,12 @@ pub(super) fn in_stack(state: &IndexedRun<'_>, evidence: &Evidence<'_>) -> Vec<F
     findings
 }
 
-/// Returns the doubtful leftovers. One that is shared with another account stays for as long as that lasts, whatever the options are.
+/// Returns the doubtful leftovers. One that is shared with another account stays for as long as that lasts. Only
+/// `delete-everything` overrides a share that the template has set.
 pub(super) fn among_leftovers(state: &IndexedRun<'_>, evidence: &Evidence<'_>) -> Vec<Finding> {
     let nodes = state.graph.nodes();
-    let mut shared = shared_with_accounts(nodes, &state.record.run);
+    let run = &state.record.run;
+    let mut shared = if run.options.made_within.is_some() { Reasons::new() } else { shared_with_accounts(nodes, run) };
     // For the other types, the check asks AWS whether the share has ended.
     shared.retain(|id, _| nodes.iter().any(|node| node.id == *id && !is_asked_for_shares(&node.row.resource_type)));
     with_other_doubts(shared, state, evidence).into_iter().map(|(node, why)| finding(state, node, why)).collect()
@@ -106,24 +107,6 @@ pub fn without_policy(nodes: &[Node], stack: &str, state: &StateDoc, written_at:
             doubtful.insert(id.clone(), "its state is too old to record a DeletionPolicy".to_owned());
         } else if row.may_be_imported && !is_deployed && !is_created(row) {
             doubtful.insert(id.clone(), "`cdkd import` may have recorded it, and left its DeletionPolicy out".to_owned());
-        }
-    }
-    doubtful
-}
-
-/// Returns the data with `Retain` that someone may have imported, if the request spares that. A preview goes only with what it has
-/// made. If a replacement has made the data, the run for leftovers proves that by AWS's date, and deletes it.
-pub fn imported(nodes: &[Node], run: &Run, root: Option<&StateDoc>, history: &History) -> Reasons {
-    let mut doubtful = Reasons::new();
-    if !run.options.spares_imported {
-        return doubtful;
-    }
-    // A nested stack moves only if it is retained, and that policy covers all of its resources.
-    let has_moved = root.is_some_and(|state| state.detached_from().is_some());
-    let with_retain = if has_moved { Vec::from_iter(0..nodes.len()) } else { released(nodes, run) };
-    for Node { id, row, fate, .. } in with_retain.into_iter().map(|n| &nodes[n]) {
-        if fate.is_deleted() && is_store(&row.resource_type) && history.came_without_create(row) {
-            doubtful.insert(id.clone(), "no event shows its create, so someone may have imported it".to_owned());
         }
     }
     doubtful

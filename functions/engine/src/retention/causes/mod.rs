@@ -29,7 +29,7 @@ use ebb_model::Scope;
 use super::chosen::ChosenLeftovers;
 use super::finding::Finding;
 use super::indexed_run::IndexedRun;
-use super::write::along::Along;
+use super::write::along::{Along, retain_held};
 use super::write::{Stays, Written, shared, write};
 use crate::graph::Reasons;
 use crate::marks::MarkedNeed;
@@ -235,7 +235,10 @@ pub(crate) fn apply_answers(state: &mut IndexedRun<'_>, answers: Answers<'_>) ->
     state.record.traces.other_copies.extend(found);
     let no_neighbours = NeighbourVerdict::default();
     let evidence = Evidence { answers, ..Evidence::from_neighbours(&no_neighbours) };
-    let has_retained = evidence.write_all(FROM_AWS, state).has_retained;
+    let mut has_retained = evidence.write_all(FROM_AWS, state).has_retained;
+    if state.scope == Scope::Stack && state.record.run.options.made_within.is_some() {
+        has_retained |= retain_held(state);
+    }
     if has_retained {
         evidence.write_all(&[OwnCause::NeededBySurvivor, OwnCause::AliasOfKey], state);
     }

@@ -145,12 +145,42 @@ fn retain_after_check(state: &mut IndexedRun<'_>, node: usize, code: Code) {
         if code == Code::Retained { (Cause::Policy, Code::HoldsRetained) } else { (Cause::Neighbour, code) };
     let is_waiting =
         |state: &IndexedRun<'_>, other: usize| state.status(other) == Some(Status::Waiting) && !state.is_shared(other);
-    let stays = walk(&state.links, &[Survivor { node, cause }], HowItStays::Retained, |other| is_waiting(state, other));
+    let mut whole = vec![node];
+    if let Some(row) = state.row_mut(node).filter(|row| row.spared_as().is_some()) {
+        // If the run ends in part, no sweep may delete it by the template's policy.
+        row.stay.is_in_doubt = true;
+        // Someone else uses it as it is.
+        whole.extend([Link::Setting, Link::Member].into_iter().flat_map(|link| state.links.from(node, link)));
+    }
+    let survivors = Vec::from_iter(whole.iter().map(|&node| Survivor { node, cause }));
+    let stays = walk(&state.links, &survivors, HowItStays::Retained, |other| is_waiting(state, other));
     let handlers = state.links.from(node, Link::MayEmpty);
     let why = format!("stays with {}, which is retained", state.id(node));
-    for other in stays.into_iter().map(|stay| stay.node).chain(handlers) {
+    for other in stays.into_iter().map(|stay| stay.node).chain(handlers).chain(whole) {
         if is_waiting(state, other) {
             state.settle(other, Status::Retained, code_of_others, &why);
+        }
+    }
+}
+
+/// Retains what retained resources would otherwise hold in the state, such as the subnets of a database. `delete-everything` does
+/// that, so that the stack ends. Its nights delete these leftovers once nothing needs them.
+pub(in crate::retention) fn retain_held(state: &mut IndexedRun<'_>) -> bool {
+    let mut has_retained = false;
+    loop {
+        let mut survivors = Vec::new();
+        for (node, row) in state.rows().filter(|(_, row)| row.stay.shared.is_none()) {
+            survivors.extend(Cause::from_retained_row(row).map(|cause| Survivor { node, cause }));
+        }
+        let is_free = |node: usize| state.is_open(node) && !state.is_shared(node);
+        let held = walk(&state.links, &survivors, HowItStays::Held, is_free);
+        if held.is_empty() {
+            return has_retained;
+        }
+        has_retained = true;
+        for Stay { node, survivor, .. } in held {
+            let why = format!("stays with {}, which is retained", state.id(survivor.node));
+            Ending::FOR_DATA.give(state, node, &why);
         }
     }
 }

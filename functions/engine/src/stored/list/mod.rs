@@ -12,7 +12,7 @@ pub(crate) use facts::{Undeployed, UniqueId};
 pub use notes::{Notes, RefusedByAws, Stuck};
 use serde::{Deserialize, Serialize};
 
-pub(crate) const LIST_VERSION: u64 = 8;
+pub(crate) const LIST_VERSION: u64 = 9;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]

@@ -16,6 +16,10 @@ pub struct Notes {
     pub used_by: BTreeSet<String>,
     /// Says when a run or a sweep first found that the last of those states does not need the leftover any more.
     pub unused_since: Option<Instant>,
+    /// These states have needed it, and no longer do. Lists before version 9 do not have this, nor the next one.
+    pub earlier_users: BTreeSet<String>,
+    /// Says whether the last run of `delete-everything` has left it for something that needs it.
+    pub is_needed: bool,
     /// Says when a deployment of the stack last asked for the leftover's name, and failed.
     pub wanted_at: Option<Instant>,
     /// Has the answer of AWS for which the leftover stayed when a run last checked it.

@@ -60,6 +60,8 @@ pub struct CheckRecord {
     pub is_owner_unknown: bool,
     /// For a bucket that cdkd may have taken over: an object that is older than this is not the stack's. Otherwise 0.
     pub own_since: Instant,
+    /// The run deletes it only with the proof that a deployment of the preview has made it.
+    pub needs_proof: bool,
     /// cdkd's events show that it has created this resource, and not all others. Those may come from an import.
     pub is_added_later: bool,
     /// What blocked it when a worker last asked.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_model::request::label::short_path;
-use ebb_model::{Refusal, StackRef, root_of, text};
+use ebb_model::{Refusal, RunResult, StackRef, root_of, text};
 
 use super::SweepOutput;
 use crate::previews::progress::{Deleted, SweepEnd};
@@ -15,7 +15,7 @@ pub fn is_among(stacks: &BTreeSet<StackRef>, name: &str, region: &str) -> bool {
 
 impl SweepOutput {
     pub fn end_for(&self, stacks: &BTreeSet<StackRef>) -> SweepEnd {
-        let mut end = SweepEnd::default();
+        let mut end = SweepEnd { is_stopped: self.result == RunResult::Interrupted, ..SweepEnd::default() };
         for report in self.stacks.iter().filter(|report| is_among(stacks, &report.stack, &report.region)) {
             let stack = StackRef { stack: report.stack.clone(), region: report.region.clone() };
             let data = if self.dry_run { &report.lost_data } else { &report.deleted_data };
@@ -23,6 +23,7 @@ impl SweepOutput {
                 let names = data.iter().map(|name| text::display(short_path(&stack.stack, name)));
                 end.with_data.push(Deleted { stack: stack.clone(), data: names.collect() });
             }
+            end.has_deleted |= !data.is_empty() || report.is_done() && !report.is_unchanged;
             if report.is_done() {
                 end.done.insert(stack);
             } else {

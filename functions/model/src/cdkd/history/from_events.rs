@@ -175,6 +175,7 @@ impl Unrecorded {
         };
         self.last_seen = ending.how;
         self.left_at = ending.at;
+        self.is_undone_by_deployment = ending.undoes_own_create;
         if ending.undoes_own_create {
             match self.maker {
                 Maker::Unsuccessful(period) => self.rolled_back_in = Some(period),

@@ -22,6 +22,7 @@ impl History {
             let sent = Unrecorded { seen_at: create.at, ..Unrecorded::new(stack, row) };
             if sent.row.physical_id.is_some() {
                 self.begun.remove(&place);
+                self.evidence.add_sent(&sent.row, create);
                 self.sent.push(Unrecorded { last_seen: LastSeen::InUnfinishedRun, ..sent });
             } else if !state.contains(&create.logical_id) {
                 let begun = self.begun.entry(place).or_insert(Unrecorded { last_seen: LastSeen::Begun, ..sent });

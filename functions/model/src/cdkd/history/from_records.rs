@@ -21,6 +21,7 @@ impl History {
     /// Adds the records of an old version of a stack's state: candidates, keys, aliases and log groups. Add the oldest first.
     pub fn add_version(&mut self, stack: &str, version: &OldVersion, state: &StateDoc) {
         self.has_versions = true;
+        self.evidence.add_instance(stack, state);
         self.add_rolled_back(stack, state, &RecordAt::Version(version.id.clone()));
         // The rows of a large state would not fit into memory together with those of today, so only one is parsed at a time.
         let (mut kms_rows, mut all_named, mut without_key) = (Vec::new(), BTreeSet::new(), Vec::new());

@@ -1,37 +1,39 @@
-//! Finds which deployment has made a resource, and when. A name does not tell: the stack `Shop-pr-42` of another repository has
-//! left tables with the same beginning, and a person can import a table into a preview.
+//! Finds in cdkd's events which deployment has made a resource, and when. [`super::origin`] adds the other evidence.
 //!
 //! | what the events show | what that proves |
 //! | --- | --- |
 //! | its create | That deployment has made it, unless AWS dates it earlier: cdkd's create also takes over what exists. |
-//! | an update that gave its logical ID another physical ID | That deployment has made it, if AWS dates it within the deployment. |
-//! | neither, and cdkd has deleted old events | A deployment has made it, if it is named after the stack and AWS dates it before the oldest events. |
-//! | neither, and no event is missing | No deployment has made it. |
+//! | an update that gave its logical ID another physical ID, or the rollback of a create that never ended | That deployment has made it, if AWS dates it within the deployment. |
 //!
 //! All times are by the clock of S3, because that of the computer that ran cdkd can be wrong.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
 use super::{CLOCKS_DIFFER, Name, PastRun, Place};
+use crate::Instant;
+use crate::json::is_default;
 use crate::request::MadeWithin;
-use crate::{Instant, Row, root_of};
 
 /// cdkd deletes the events of all runs but the last so many.
 const STORED_RUNS: usize = 20;
 
-/// Says when a deployment of its stack has made a resource.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Says when a deployment of its preview has made a resource.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "testing", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Made {
-    /// The deployment began at this time. It is 0 if its events are deleted.
+    /// The create began after this time. It is 0 if that is unknown.
     pub after: Instant,
-    /// The deployment had ended by this time.
+    /// The create had ended by this time.
     pub before: Instant,
-    /// Says whether an event shows the create. Otherwise only AWS's date of the resource can prove it.
+    /// Says whether one of cdkd's files shows the create. Otherwise only AWS's date of the resource completes the proof.
     pub is_create_seen: bool,
+    /// Says whether no import can have brought it, for example because of the hash in its name. That does not tell its date.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_maker_known: bool,
     /// Says when the stack's last deployment began, which may have given the resource another use.
     pub last_deployed_at: Instant,
 }
@@ -39,16 +41,20 @@ pub struct Made {
 impl Made {
     /// Says whether the deployments fit these dates. AWS's date must still [agree](Made::agrees_with).
     pub fn fits(self, within: MadeWithin) -> bool {
-        let began_at = if self.after.is_set() { self.after } else { self.before };
-        within.contains(began_at) && within.contains(self.last_deployed_at)
+        self.before >= within.from && self.after <= within.until && within.contains(self.last_deployed_at)
     }
 
     /// Says whether the date that AWS gives for the resource, if any, completes the proof.
     pub fn agrees_with(self, created_at: Option<Instant>, within: MadeWithin) -> bool {
         let Some(at) = created_at else { return self.is_create_seen };
-        // After a create, a later date is no objection here. The check for a resource that was created again judges it.
-        let is_in_deployment = at + CLOCKS_DIFFER >= self.after && (self.is_create_seen || at <= self.before);
-        at >= within.from && is_in_deployment
+        // If the maker is known, a later date is no objection here. The check for a resource that was created again judges it.
+        let is_in_time = self.rules_out_import() || self.after.is_set() && at <= self.before;
+        at >= within.from && at + CLOCKS_DIFFER >= self.after && is_in_time
+    }
+
+    /// Says whether cdkd's files alone show that a deployment has made a resource with this name.
+    pub fn rules_out_import(self) -> bool {
+        self.is_create_seen || self.is_maker_known
     }
 
     /// Returns what is known of a resource that two lives have left. The first has made it, and both need their proof.
@@ -68,7 +74,7 @@ struct Create {
     is_before_any_state: bool,
 }
 
-/// What the events of one life tell of the making of its resources.
+/// What the events of one life tell of the making of its resources. No [`Made`] here has its `last_deployed_at` yet.
 #[derive(Default)]
 pub(super) struct Creates {
     by_name: BTreeMap<Name, Create>,
@@ -76,12 +82,19 @@ pub(super) struct Creates {
     removed: BTreeSet<Name>,
     /// These have come back into the stack without a create, so someone has imported them.
     imported: BTreeSet<Name>,
-    /// Whether the events of a deployment are there, and cdkd has deleted none.
-    has_all_events: bool,
-    /// What holds for a resource whose create may be among the deleted events.
-    before_events: Option<Made>,
-    /// The name of the outermost stack, in lower case.
-    stack: String,
+    /// When the last deployment began. `None` without the events of any.
+    pub(super) last_deployed_at: Option<Instant>,
+    /// When deployments have run, or may have run because cdkd has deleted the events of that time.
+    deployments: Vec<RangeInclusive<Instant>>,
+}
+
+/// What the events so far say about each logical ID.
+#[derive(Default)]
+struct Places {
+    /// The resource that it last meant.
+    current: BTreeMap<Place, Name>,
+    /// The first deployment that has begun its create, as long as none has succeeded.
+    begun: BTreeMap<Place, Made>,
 }
 
 impl Creates {
@@ -89,71 +102,80 @@ impl Creates {
     pub(super) fn among(runs: &[PastRun]) -> Creates {
         let mut creates = Creates::default();
         let Some(last) = runs.iter().rfind(|run| run.is_deployment()) else { return creates };
-        let last_deployed_at = last.first_event_at();
-        if runs.len() >= STORED_RUNS {
-            creates.stack = last.lines.first().map(|line| root_of(&line.stack_name).to_lowercase()).unwrap_or_default();
-            let before = runs[0].first_event_at();
-            creates.before_events = Some(Made { after: Instant::EPOCH, before, is_create_seen: false, last_deployed_at });
+        creates.last_deployed_at = Some(last.first_event_at());
+        let has_all_events = runs.len() < STORED_RUNS;
+        if !has_all_events {
+            creates.deployments.push(Instant::EPOCH..=runs[0].first_event_at());
         }
-        creates.has_all_events = creates.before_events.is_none();
-        let mut current = BTreeMap::new();
-        let mut is_before_any_state = creates.before_events.is_none();
+        let mut places = Places::default();
+        let mut is_before_any_state = has_all_events;
         for run in runs {
             is_before_any_state &= !run.has_ended();
             if run.is_deployment() && run.written_at.is_set() {
-                let made = Made { after: run.first_event_at(), before: run.written_at, is_create_seen: true, last_deployed_at };
-                creates.add_deployment(run, Create { made, is_cancelled: !run.has_ended(), is_before_any_state }, &mut current);
+                let made = Made { after: run.first_event_at(), before: run.written_at, is_create_seen: true, ..Made::default() };
+                creates.deployments.push(run.began_at()..=run.written_at);
+                creates.add_deployment(run, Create { made, is_cancelled: !run.has_ended(), is_before_any_state }, &mut places);
             }
         }
         creates
     }
 
-    /// Notes `create` for all that the deployment has made. `current` has the resource that each logical ID last meant.
-    fn add_deployment(&mut self, run: &PastRun, create: Create, current: &mut BTreeMap<Place, Name>) {
-        for line in run.lines.iter().filter(|line| line.event_type == "RESOURCE_SUCCEEDED") {
-            if line.operation == "DELETE" {
-                self.removed.extend(current.remove(&line.place()));
-                continue;
+    /// Notes `create` for all that the deployment has made.
+    fn add_deployment(&mut self, run: &PastRun, create: Create, places: &mut Places) {
+        for line in &run.lines {
+            let name = Name::from_row(&line.row());
+            match (&*line.event_type, &*line.operation, name) {
+                ("RESOURCE_STARTED", "CREATE", _) => _ = places.begun.entry(line.place()).or_insert(create.made),
+                ("RESOURCE_SUCCEEDED", "DELETE", _) => self.removed.extend(places.current.remove(&line.place())),
+                ("RESOURCE_SUCCEEDED", "CREATE", Some(name)) => {
+                    // A create also finds what an earlier, cancelled try has made.
+                    let after = places.begun.remove(&line.place()).unwrap_or(create.made).after;
+                    places.current.insert(line.place(), name.clone());
+                    self.removed.remove(&name);
+                    self.by_name.entry(name).or_insert(Create { made: Made { after, ..create.made }, ..create });
+                }
+                ("RESOURCE_SUCCEEDED", _, Some(name)) => {
+                    let earlier = places.current.insert(line.place(), name.clone());
+                    if self.removed.remove(&name) {
+                        self.imported.insert(name);
+                    } else if earlier.is_some_and(|earlier| earlier != name) {
+                        // The first update after an import looks just like a replacement.
+                        self.add_unseen(name, create.made, create);
+                    }
+                }
+                ("ROLLBACK_RESOURCE_SUCCEEDED", "CREATE", Some(name)) => {
+                    if let Some(begun) = places.begun.remove(&line.place()) {
+                        self.add_unseen(name, begun, create);
+                    }
+                }
+                _ => {}
             }
-            let Some(name) = Name::from_row(&line.row()) else { continue };
-            let earlier = current.insert(line.place(), name.clone());
-            let was_removed = self.removed.remove(&name);
-            if line.operation == "CREATE" {
-                self.by_name.entry(name).or_insert(create);
-            } else if was_removed {
-                self.imported.insert(name);
-            } else if earlier.is_some_and(|earlier| earlier != name) {
-                // The first update after an import looks just like a replacement.
-                let made = Made { is_create_seen: false, ..create.made };
-                self.by_name.entry(name).or_insert(Create { made, ..create });
-            }
         }
     }
 
-    /// Returns when a deployment has made a resource that a state records today, or `None` if nothing shows that one has.
-    pub(super) fn for_recorded(&self, row: &Row) -> Option<Made> {
-        if self.removed.contains(&Name::from_row(row)?) { None } else { self.for_unrecorded(row) }
+    /// Notes that a deployment may have `made` a resource of which no event shows the create.
+    fn add_unseen(&mut self, name: Name, made: Made, create: Create) {
+        self.by_name.entry(name).or_insert(Create { made: Made { is_create_seen: false, ..made }, ..create });
     }
 
-    /// Says whether the events show that a resource of today's states has come into its stack without a create. That is an import,
-    /// or a replacement that looks like one.
-    pub(super) fn came_without_create(&self, row: &Row) -> bool {
-        let Some(name) = Name::from_row(row) else { return false };
-        if self.imported.contains(&name) || self.removed.contains(&name) {
-            return true;
-        }
-        self.by_name.get(&name).map_or(self.has_all_events, |create| !create.made.is_create_seen)
+    /// Returns what the events say about the making of the resource, or `None` if they do not show it.
+    pub(super) fn made(&self, name: &Name) -> Option<Made> {
+        self.by_name.get(name).map(|create| create.made)
     }
 
-    /// Returns when a deployment has made a resource that has left its state, or `None` if nothing shows that one has.
-    pub(super) fn for_unrecorded(&self, row: &Row) -> Option<Made> {
-        let name = Name::from_row(row).filter(|name| !self.imported.contains(name))?;
-        if let Some(create) = self.by_name.get(&name) {
-            return Some(create.made);
-        }
-        // cdkd names a resource after its stack. One with another name may have been imported in a run whose events are gone.
-        let has_name_of_stack = row.physical_id.as_ref()?.to_lowercase().contains(&format!("{}-", self.stack));
-        if has_name_of_stack && !self.stack.is_empty() { self.before_events } else { None }
+    /// Says whether the last event about the resource is its removal.
+    pub(super) fn is_removed(&self, name: &Name) -> bool {
+        self.removed.contains(name)
+    }
+
+    /// Says whether the resource has come back without a create. It may then be another one with the same name.
+    pub(super) fn is_imported(&self, name: &Name) -> bool {
+        self.imported.contains(name)
+    }
+
+    /// Says whether a deployment can have written a state at this time.
+    pub(super) fn may_have_run_at(&self, at: Instant) -> bool {
+        self.last_deployed_at.is_none() || self.deployments.iter().any(|times| times.contains(&at))
     }
 
     /// Says whether a cancelled deployment has made the resource, and no state can have recorded it. `has_versions` says that the
@@ -168,16 +190,16 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::cdkd::state::bare_row;
 
     const WITHIN: MadeWithin = MadeWithin { from: Instant::from_millis(100_000), until: Instant::from_millis(900_000) };
 
     #[test]
-    fn without_the_event_of_a_create_only_a_date_of_aws_within_the_deployment_is_a_proof() {
+    fn the_date_of_aws_counts_only_with_a_deployment_at_that_time_or_a_known_maker() {
         let created = Made {
             after: Instant::from_millis(200_000),
             before: Instant::from_millis(300_000),
             is_create_seen: true,
+            is_maker_known: false,
             last_deployed_at: Instant::from_millis(400_000),
         };
         let replaced = Made { is_create_seen: false, ..created };
@@ -185,7 +207,8 @@ mod tests {
         for (made, expected) in [
             (created, [true, false, false, true, true]),
             (replaced, [false, false, false, true, false]),
-            (forgotten, [false, false, true, true, false]),
+            (forgotten, [false; 5]),
+            (Made { is_maker_known: true, ..forgotten }, [false, false, true, true, true]),
         ] {
             let dates = [None, Some(99_999), Some(150_000), Some(250_000), Some(350_000)];
             assert_eq!(dates.map(|at| made.agrees_with(at.map(Instant::from_millis), WITHIN)), expected, "{made:?}");
@@ -193,24 +216,8 @@ mod tests {
     }
 
     #[test]
-    fn after_cdkd_has_deleted_events_only_a_resource_with_the_name_of_its_stack_can_be_proven() {
-        let forgotten = Made {
-            after: Instant::EPOCH,
-            before: Instant::from_millis(300_000),
-            is_create_seen: false,
-            last_deployed_at: Instant::from_millis(400_000),
-        };
-        let creates = Creates { before_events: Some(forgotten), stack: "shop-pr-4".to_owned(), ..Creates::default() };
-        let table = |name: &str| Row { physical_id: Some(name.to_owned()), ..bare_row("Orders", "AWS::DynamoDB::Table", "") };
-        let found =
-            ["Shop-pr-4-OrdersA9B65338", "Shop-pr-42-OrdersA9B65338", "orders"].map(|name| creates.for_unrecorded(&table(name)));
-        assert_eq!(found, [Some(forgotten), None, None]);
-    }
-
-    #[test]
     fn a_resource_of_two_lives_fits_only_if_both_do() {
-        let life =
-            |at| Some(Made { after: at, before: at + Duration::from_millis(1), is_create_seen: true, last_deployed_at: at });
+        let life = |at| Some(Made { after: at, before: at + Duration::from_millis(1), last_deployed_at: at, ..Made::default() });
         let fits = |earlier, later| Made::merged(earlier, later).is_some_and(|made| made.fits(WITHIN));
         assert!(fits(life(Instant::from_millis(200_000)), life(Instant::from_millis(300_000))));
         assert!(

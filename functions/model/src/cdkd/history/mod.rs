@@ -20,6 +20,7 @@ mod from_records;
 mod last_seen;
 mod log_rows;
 mod made;
+mod origin;
 mod push;
 mod runs;
 mod sample;
@@ -39,6 +40,8 @@ pub(crate) use log_rows::LogGroupsOf;
 use log_rows::LogRows;
 use made::Creates;
 pub use made::Made;
+use origin::Evidence;
+pub use origin::{InVersion, Unproven};
 pub use push::{MOST_SKEW, Push, PushEnd};
 pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
 pub use sample::{Sample, Sizes, sample};
@@ -99,6 +102,8 @@ pub struct Unrecorded {
     /// out of its state.
     pub made: Option<Made>,
     maker: Maker,
+    /// Whether a deployment has rolled back its create, which can also be that of an earlier, cancelled deployment.
+    is_undone_by_deployment: bool,
     is_of_unfinished_run: bool,
     /// The version that `record_at` names.
     version: Option<OldVersion>,
@@ -126,6 +131,7 @@ impl Unrecorded {
             rolled_back_in: None,
             made: None,
             maker: Maker::Other,
+            is_undone_by_deployment: false,
             is_of_unfinished_run: false,
             version: None,
             endings_before: 0,
@@ -143,6 +149,7 @@ impl Unrecorded {
         let is_unrecorded = self.last_seen == LastSeen::InUnfinishedRun && !self.was_deployed;
         self.is_removal_proven
             || self.rolled_back_in.is_some()
+            || self.is_undone_by_deployment && !self.was_deployed
             || is_unrecorded && creates.is_only_in_cancelled_run(name, has_versions)
     }
 
@@ -223,6 +230,7 @@ pub struct History {
     aliases: Aliases,
     log_rows: LogRows,
     creates: Creates,
+    evidence: Evidence,
     /// Whether the old versions show every resource that a state has had and lost.
     has_versions: bool,
 }
@@ -231,7 +239,8 @@ impl History {
     /// Begins a history with what the states record and what the events of the stack's present life tell.
     /// `states` are those of today, by stack. `runs` are the oldest first.
     pub fn new(states: &BTreeMap<&str, &StateDoc>, runs: &[PastRun], log_groups_of: Option<LogGroupsOf>) -> History {
-        let mut history = History { log_rows: LogRows::new(log_groups_of), ..History::default() };
+        let mut history =
+            History { log_rows: LogRows::new(log_groups_of), evidence: Evidence::from_states(states), ..History::default() };
         let mut places = BTreeSet::new();
         for (stack, state) in states {
             for row in state.rows().chain(state.doubtful().map(|doubtful| doubtful.row.clone())) {
@@ -275,16 +284,6 @@ impl History {
     /// Notes that Ebb has not read all of the history. Call it after the last version is added.
     pub fn note_gap(&mut self) {
         self.has_versions = false;
-    }
-
-    /// Says whether the events show that a resource of today's states has come into its stack without a create, as after an import.
-    pub fn came_without_create(&self, row: &Row) -> bool {
-        self.creates.came_without_create(row)
-    }
-
-    /// Returns when a deployment has made a resource of today's states, or `None` if nothing shows that one has.
-    pub fn made(&self, row: &Row) -> Option<Made> {
-        self.creates.for_recorded(row)
     }
 
     /// Returns the keys that today's data has had before, or that others have written with, and that its records do not show.
@@ -354,25 +353,28 @@ impl History {
     /// The candidates, with data and keys first, and then what only tells of a log group.
     pub fn candidates(mut self) -> Vec<Unrecorded> {
         let mut candidates = Vec::new();
-        for (name, mut seen) in self.seen {
+        for (name, mut seen) in std::mem::take(&mut self.seen) {
             if seen.version.is_none() {
                 self.log_rows.add(&seen.stack, &seen.row, seen.seen_at);
             }
             if seen.is_candidate() {
                 seen.note_ending(&name, &self.endings);
                 if seen.is_left_by_deployment(&name, &self.creates, self.has_versions) {
-                    seen.made = self.creates.for_unrecorded(&seen.row);
+                    seen.made = self.made_earlier(&seen.stack, &seen.row);
                 }
                 seen.keys.extend(self.aliases.resolve(&seen.keys));
                 seen.written_keys = self.aliases.resolve(&self.named_keys.keys_for(&seen.row).map(str::to_owned).collect());
                 candidates.push(seen);
             }
         }
-        candidates.extend(self.sent);
-        candidates.extend(self.begun.into_values());
+        // No state has recorded these, so no person can have taken them out of one.
+        for sent in std::mem::take(&mut self.sent) {
+            candidates.push(Unrecorded { made: self.made_earlier(&sent.stack, &sent.row), ..sent });
+        }
+        candidates.extend(std::mem::take(&mut self.begun).into_values());
         candidates.sort_by_key(|seen| !is_store(&seen.row.resource_type));
-        for writer in self.log_rows.into_rows() {
-            candidates.push(Unrecorded { made: self.creates.for_unrecorded(&writer.row), ..writer });
+        for writer in std::mem::take(&mut self.log_rows).into_rows() {
+            candidates.push(Unrecorded { made: self.made_earlier(&writer.stack, &writer.row), ..writer });
         }
         candidates
     }

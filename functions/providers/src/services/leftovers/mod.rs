@@ -7,7 +7,7 @@ pub(crate) mod copies;
 mod log_owner;
 #[cfg(test)]
 mod owner_tests;
-mod sharing;
+pub(crate) mod sharing;
 #[cfg(test)]
 mod tests;
 pub(crate) mod volume_snapshot;
@@ -40,6 +40,8 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     }
     let claim = match r.resource_type.as_str() {
         "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
+        // Such a run compares the accounts with those of the template.
+        _ if cx.run.options.made_within.is_some() => None,
         _ => shared_with(&sharing::other_accounts(r, cx).await?),
     };
     let tags = if claim.is_some() { Tags::new() } else { tags::read(r, cx).await? };

@@ -2,7 +2,6 @@ use ebb_catalog::copies;
 use ebb_model::{ErrorKind, Progress};
 use serde_json::json;
 
-use super::sharing::admitted;
 use crate::testing::{Bench, Script};
 
 const STACK: &[&str] = &["DescribeStackResources", "PhysicalResourceId="];
@@ -98,25 +97,6 @@ async fn a_confirmed_log_group_stays_while_any_function_writes_to_it() {
     let claim = shared.standing(&with("/team/all")).await.unwrap().claim;
     assert_eq!(claim.as_deref(), Some("the function billing exists, and writes to it"));
     assert_eq!(shared.standing(&with("/team/other").json(&["GetResources"], 200, json!({}))).await.unwrap().claim, None);
-}
-
-#[test]
-fn a_policy_shares_with_other_accounts_and_with_everyone() {
-    let admitted_by = |effect: &str, principal, condition| {
-        admitted(&json!({"Statement": [{"Effect": effect, "Principal": principal, "Condition": condition}]}), "123456789012")
-    };
-    let others = json!({"AWS": ["arn:aws:iam::123456789012:root", "arn:aws:iam::210987654321:role/R", "111111111111"]});
-    assert_eq!(admitted_by("Allow", others.clone(), json!(null)), ["111111111111", "210987654321"]);
-    assert!(admitted_by("Deny", others, json!(null)).is_empty());
-    assert_eq!(admitted_by("Allow", json!("*"), json!({"StringEquals": {"aws:PrincipalOrgID": "o-1"}})), ["all"]);
-    assert!(admitted_by("Allow", json!({"AWS": "*"}), json!({"StringEquals": {"kms:CallerAccount": "123456789012"}})).is_empty());
-    let callers =
-        |operator: &str, accounts| admitted_by("Allow", json!("*"), json!({operator: {"aws:PrincipalAccount": accounts}}));
-    assert_eq!(callers("StringEquals", json!(["123456789012", "111111111111"])), ["111111111111"]);
-    assert_eq!(callers("StringNotEquals", json!("123456789012")), ["all"]);
-    assert!(admitted_by("Allow", json!({"Service": "logs.amazonaws.com"}), json!(null)).is_empty());
-    let single = json!({"Statement": {"Effect": "Allow", "NotPrincipal": {"AWS": "111111111111"}}});
-    assert_eq!(admitted(&single, "123456789012"), ["all"]);
 }
 
 fn described(script: Script, status: &str) -> Script {

@@ -149,7 +149,10 @@ impl Examination<'_> {
         let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
         list.entries = listed.worth_asking().cloned().collect();
         let choice = ChosenLeftovers::choose(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
-        let asks = is_checked || is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
+        // The workflow names only the lists at which it wants a new look.
+        let asks = is_checked
+            || self.lists.location.select.closed.is_some()
+            || is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
         let Some(why) = nothing_due(tree, &choice).or_else(|| why_idle(listed.prospect, tree)) else {
             let entries = if let Prospect::Deletes(entries) = listed.prospect { entries } else { list.entries.len() };
             return Some(DueList { at, asks, entries });

@@ -1,10 +1,11 @@
-//! With `madeWithin`, a run for leftovers deletes what the deployments of a pull request have made, and nothing else.
+//! With `madeWithin`, a teardown and a run for leftovers delete what the deployments of a pull request have made, and nothing else.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ebb_engine::leftovers::remains::{Standing, sort_remains};
 use ebb_model::request::MadeWithin;
+use ebb_model::time::days;
 
 use super::*;
 
@@ -20,11 +21,27 @@ fn everything() -> Value {
     json!({"deleteData": true, "deleteRetained": true, "deleteLogs": true, "removeProtection": true, "skipFinalSnapshot": true})
 }
 
-/// The options that the sweep of `delete-everything` gives a teardown.
+/// The options that the sweep of `delete-everything` gives a teardown. [`Closed`] fills the dates in.
 fn sparing() -> Value {
     let mut options = everything();
-    options["sparesImported"] = true.into();
+    options["madeWithin"] = Value::Null;
     options
+}
+
+fn without(mut history: RecordedHistory, part_of_key: &str) -> RecordedHistory {
+    history.versions.retain(|version| !version.key.contains(part_of_key));
+    history
+}
+
+/// As in a bucket without versioning.
+fn without_old_states(mut history: RecordedHistory) -> RecordedHistory {
+    let last = history.versions.iter().rfind(|version| version.key.ends_with("/state.json")).unwrap().clone();
+    history.versions.retain(|version| version.key != last.key || version.at == last.at);
+    history
+}
+
+fn is_dated_within(entry: &Entry, within: MadeWithin, created_at: Option<Instant>) -> bool {
+    entry.made_within(within).is_some_and(|made| made.agrees_with(created_at, within))
 }
 
 impl Closed {
@@ -32,11 +49,14 @@ impl Closed {
         Closed::from_history(RecordedHistory::read(name).unwrap(), teardown).await
     }
 
-    async fn from_history(history: RecordedHistory, teardown: Value) -> Closed {
+    async fn from_history(history: RecordedHistory, mut teardown: Value) -> Closed {
         let within = MadeWithin {
             from: history.versions[0].at - Duration::from_hours(1),
             until: history.ended_at() + Duration::from_hours(1),
         };
+        if let Some(dates) = teardown.get_mut("madeWithin") {
+            *dates = json!(within);
+        }
         let mut preview = Preview::from_history(history).await;
         preview.tear_down(teardown).await;
         Closed { preview, within }
@@ -191,7 +211,8 @@ async fn the_teardown_spares_a_retained_table_that_someone_has_imported_and_noth
     assert_eq!(closed.standing(TABLE).await, Standing::Unproven);
     assert!(!Closed::after("imported", everything()).await.preview.has(TABLE));
     for name in ["control", "updated", "replaced-late", "bucket-new-key"] {
-        let (spared, plain) = (Closed::after(name, sparing()).await, Closed::after(name, everything()).await);
+        let spared = Closed::from_history(RecordedHistory::of_today(name), sparing()).await;
+        let plain = Closed::from_history(RecordedHistory::of_today(name), everything()).await;
         assert_eq!(spared.preview.aws, plain.preview.aws, "{name}");
     }
 }
@@ -213,7 +234,7 @@ async fn a_table_that_an_update_has_brought_goes_only_when_the_date_of_aws_has_p
     let list = closed.preview.list().await;
     let new = list.iter().find(|entry| entry.physical_id == "replaced-ordersa9b65338-v2").unwrap();
     assert!(closed.preview.exists(&new.physical_id));
-    assert!(!new.is_dated_within(closed.within, Some(closed.within.from + Duration::from_millis(1))));
+    assert!(!is_dated_within(new, closed.within, Some(closed.within.from + Duration::from_millis(1))));
     assert_eq!(closed.survivors().await, [""; 0]);
 }
 
@@ -227,17 +248,75 @@ async fn nothing_goes_without_the_events() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_many_pushes_the_proof_is_left_to_the_date_of_aws() {
-    let closed = Closed::after("replaced-late", json!({})).await;
+async fn after_many_pushes_a_name_with_the_stack_in_it_and_a_date_prove_nothing() {
+    let mut closed = Closed::after("replaced-late", sparing()).await;
     let list = closed.preview.list().await;
     let old = list.iter().find(|entry| entry.facts.was_candidate).unwrap();
-    let dates = [
-        None,
-        Some(closed.within.from - Duration::from_millis(1)),
-        Some(closed.within.from + Duration::from_millis(1)),
-        Some(closed.within.until),
-    ];
-    assert_eq!(dates.map(|at| old.is_dated_within(closed.within, at)), [false, false, true, false]);
+    assert!(!is_dated_within(old, closed.within, Some(closed.within.from + Duration::from_millis(1))));
+    assert_eq!(closed.survivors().await, [TABLE, KEY]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_cancelled_and_killed_deployments_of_todays_cdkd_have_made_goes() {
+    for name in
+        ["first-cancelled-no-flags", "later-cancelled", "later-cancelled-pushed", "later-cancelled-retried", "events-lost"]
+    {
+        for teardown in [json!({}), sparing()] {
+            let mut closed = Closed::from_history(RecordedHistory::of_today(name), teardown.clone()).await;
+            assert_eq!(closed.survivors().await, [""; 0], "{name} after {teardown}");
+            // A killed job writes no journal.
+            let killed = without(RecordedHistory::of_today(name), "rollback-journal");
+            assert_eq!(
+                Closed::from_history(killed, teardown.clone()).await.survivors().await,
+                [""; 0],
+                "{name} after {teardown}"
+            );
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_first_record_proves_a_key_and_a_chosen_name_after_cdkd_has_deleted_their_events() {
+    let closed = Closed::from_history(RecordedHistory::of_today("replaced-early"), sparing()).await;
+    assert!(!closed.preview.exists("replacedearly-ordersa9b65338-v2"));
+    // The hash in its name does not say who has taken the old table out of the stack.
+    assert_eq!(closed.standing(TABLE).await, Standing::Unproven);
+    assert!(closed.preview.entry(KEY).await.facts.made.unwrap().is_create_seen);
+
+    let mut late = Closed::from_history(RecordedHistory::of_today("replaced-late"), sparing()).await;
+    assert_eq!(late.survivors().await, [""; 0]);
+
+    let unversioned = Closed::from_history(without_old_states(RecordedHistory::of_today("replaced-early")), sparing()).await;
+    assert!(unversioned.preview.exists("replacedearly-ordersa9b65338-v2"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_import_stays_without_any_event_and_with_the_policy_delete_and_no_sweep_takes_it() {
+    let mut history = without(RecordedHistory::of_today("imported"), "/deployments/");
+    for version in history.versions.iter_mut().filter(|version| version.key.ends_with("/state.json")) {
+        version.body = version.body.take().map(|body| body.replace(r#""Retain""#, r#""Delete""#));
+    }
+    let mut closed = Closed::from_history(history, sparing()).await;
+    assert_eq!(closed.survivors().await, [TABLE]);
+    closed.preview.delete_leftovers(everything(), &[]).await;
+    assert!(closed.preview.has(TABLE));
+    let table = closed.preview.entry(TABLE).await;
+    closed.preview.delete_leftovers(all_options(), &[&table]).await;
+    assert!(!closed.preview.has(TABLE));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hash_proves_the_maker_and_leaves_the_date_to_aws() {
+    let history = || without_old_states(without(RecordedHistory::of_today("renamed"), "/deployments/"));
+    let at = history().ended_at();
+    let within = MadeWithin { from: at - Duration::from_hours(1), until: at + Duration::from_hours(1) };
+    for (created_at, goes) in [(Some(at), true), (Some(within.from - Duration::from_millis(1)), false), (None, false)] {
+        let (mut preview, mut options) = (Preview::from_history(history()).await, everything());
+        (preview.created_at, options["madeWithin"]) = (created_at, json!(within));
+        let record = preview.tear_down(options).await;
+        let table = record.resources.values().find(|row| row.resource_type == TABLE).unwrap();
+        assert_eq!(!preview.exists(&table.physical_id), goes, "{created_at:?}");
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -272,6 +351,12 @@ async fn another_stack_that_records_or_needs_a_proven_orphan_holds_it() {
         closed.preview.fixture.bucket.memory.raw_delete(&closed.preview.key().sibling("Other").state());
         if !is_recorded {
             assert_eq!(closed.standing(TABLE).await, Standing::Needed);
+            // `Other` is no preview.
+            assert_eq!(closed.survivors().await, [TABLE, KEY]);
+            closed.preview.fixture.wait(days(13)).await;
+            assert_eq!(closed.survivors().await, [TABLE, KEY]);
+            assert_eq!([closed.standing(TABLE).await, closed.standing(KEY).await], [Standing::Needed; 2]);
+            closed.preview.fixture.wait(days(1)).await;
             assert_eq!(closed.survivors().await, [""; 0]);
         }
     }
@@ -284,6 +369,30 @@ async fn a_log_group_that_aws_has_made_follows_its_function() {
     assert_eq!(list.len(), 3);
     for group in list {
         let dates = [closed.within.from - Duration::from_millis(1), closed.within.until + Duration::from_millis(1)];
-        assert_eq!(dates.map(|at| group.is_dated_within(closed.within, Some(at))), [false, true], "{group:?}");
+        assert_eq!(dates.map(|at| is_dated_within(&group, closed.within, Some(at))), [false, true], "{group:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_events_of_another_stack_of_the_preview_prove_a_table_that_has_moved_from_there() {
+    for (stacks, goes) in [(["Moved", "Replaced"].as_slice(), true), (&["Moved"], false)] {
+        let mut history = without_old_states(RecordedHistory::of_today("replaced"));
+        let at = history.ended_at();
+        for version in history.versions.iter_mut().filter(|version| version.key.ends_with("/state.json")) {
+            version.key = version.key.replace("/Replaced/", "/Moved/");
+            version.body = version.body.take().map(|body| body.replace(r#""Replaced""#, r#""Moved""#));
+            version.at = at;
+        }
+        history.stack = "Moved".to_owned();
+        let mut preview = Preview::from_history(history).await;
+        let stacks = Vec::from_iter(stacks.iter().map(|stack| json!({"stack": stack, "region": REGION})));
+        let record = json!({"scope": "s", "number": 42, "stacks": stacks, "state": {"is": "merged", "at": at}, "isLabelled": false, "seenAt": at});
+        let all = json!({"version": 1, "repository": {"id": 7, "name": "acme/shop"}, "nights": {}, "previews": [record]});
+        preview.fixture.put(&ebb_engine::previews::records::key("cdkd", 7), &all.to_string());
+        let mut options = everything();
+        options["madeWithin"] = json!({"from": at - Duration::from_hours(1), "until": at + Duration::from_hours(1)});
+        options["pullRequest"] = json!({"repository": 7, "number": 42, "removesAnyProtection": false});
+        preview.tear_down(options).await;
+        assert_eq!(preview.has(KEY), !goes);
     }
 }

@@ -13,6 +13,7 @@ mod without_state;
 use std::time::Duration;
 
 use ebb_api::payload::PlanNext;
+use ebb_engine::leftovers::WhyEntryStays;
 use ebb_engine::marks::holder::Gone;
 use ebb_engine::stored::list::Entry;
 use ebb_engine::stored::record::OtherCopies;
@@ -41,7 +42,7 @@ struct Preview {
     failing: &'static str,
     /// This type has deletion protection.
     protected: &'static str,
-    /// The date that AWS gives for a candidate.
+    /// The date that AWS gives for a candidate, or for a resource that needs a proof.
     created_at: Option<Instant>,
 }
 
@@ -155,6 +156,8 @@ impl Preview {
             result.created_at = self.created_at;
             result.other_copies = if result.already && task.asks_for_copies { self.copies } else { None };
             result.callback_context = self.gone_in(&check.marks).await.to_context();
+        } else if let Some(stays) = self.lack_of_proof(task, &id, record) {
+            result.outcome = TaskOutcome::Checked(Preflight::Refuses { reason: stays.code, message: stays.why });
         } else if task.resource_type == self.protected && !record.run.options.remove_protection {
             result.outcome = TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: String::new() });
         } else if !task.is_preflight() && task.resource_type == self.failing {
@@ -164,6 +167,16 @@ impl Preview {
             result.outcome = TaskOutcome::Deleted;
         }
         result
+    }
+
+    /// What the worker says in a teardown of `delete-everything`, if AWS dates the resource at `created_at`.
+    fn lack_of_proof(&self, task: &Task, id: &str, record: &RunRecord) -> Option<WhyEntryStays> {
+        let within = record.run.options.made_within.filter(|_| task.needs_proof && task.is_preflight() && self.exists(id))?;
+        match WhyEntryStays::unless_made_within(task.made, within) {
+            Ok(made) if made.agrees_with(self.created_at, within) => None,
+            Ok(_) => Some(WhyEntryStays::unproven_origin("AWS has another date")),
+            Err(stays) => Some(stays),
+        }
     }
 
     async fn gone_in(&self, paths: &[String]) -> Gone {

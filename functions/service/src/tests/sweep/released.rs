@@ -77,7 +77,11 @@ fn a_stored_record_refuses_the_sweep_of_closed_previews_until_a_later_report() {
 fn a_stored_list_proves_its_table_only_for_the_dates_of_its_pull_request() {
     let selection = recorded!("bucket/ebb/sweeps/cdkd/20270109T060013445Z-3ce8513c.0/selection.json");
     let dates = migrate::selection(selection.as_bytes()).unwrap().by_pushes.unwrap().closed.unwrap().previews[0].made_within;
-    let is_proven = |list: &str, dates| migrate::leftovers(list.as_bytes()).unwrap().entries[0].is_dated_within(dates, None);
+    let is_proven = |list: &str, dates| {
+        migrate::leftovers(list.as_bytes()).unwrap().entries[0]
+            .made_within(dates)
+            .is_some_and(|made| made.agrees_with(None, dates))
+    };
     let list = recorded!("bucket/ebb/leftovers/cdkd/OldShop-pr-4/us-east-1.json");
     assert!(is_proven(list, dates));
     assert!(!is_proven(list, MadeWithin { from: dates.until, until: dates.until + days(1) }));

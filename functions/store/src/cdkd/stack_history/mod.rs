@@ -8,6 +8,7 @@
 
 mod earlier_uses;
 mod events;
+mod first_records;
 mod pushes;
 mod versions;
 

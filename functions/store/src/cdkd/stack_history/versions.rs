@@ -20,7 +20,7 @@ const MOST_BYTES: u64 = 256 << 20;
 /// The same for each of the other stacks, of which there can be hundreds.
 const MOST_BYTES_OF_OTHERS: u64 = 32 << 20;
 /// So many bytes of versions are in memory at the same time, unless one is larger.
-const BYTES_AT_ONCE: u64 = 8 << 20;
+pub(super) const BYTES_AT_ONCE: u64 = 8 << 20;
 const NOT_LISTED: &str = "Ebb may not list the old versions of the state (s3:ListBucketVersions)";
 const NOT_READ: &str =
     "Ebb may not read the old versions of the state (s3:GetObjectVersion, which the current template of its role grants)";
@@ -30,7 +30,7 @@ const TOO_MANY: &str = "the state has more old versions than Ebb reads";
 #[derive(Debug, Default)]
 pub struct Versions {
     /// By stack, the oldest first, with delete markers and the current version.
-    by_stack: BTreeMap<String, Vec<Version>>,
+    pub(super) by_stack: BTreeMap<String, Vec<Version>>,
     /// Whether the outermost state has older versions than these.
     has_older: bool,
     /// Whether they are those of another stack than the run's.
@@ -105,7 +105,7 @@ impl Versions {
     }
 
     /// Reads a bounded sample of the old versions into the `history`, and returns the gaps.
-    pub async fn add_to(mut self, history: &mut History, bucket: &dyn Bucket) -> Result<Gaps, BucketError> {
+    pub async fn add_to(&mut self, history: &mut History, bucket: &dyn Bucket) -> Result<Gaps, BucketError> {
         let mut gaps = std::mem::take(&mut self.gaps);
         let old = self.old();
         let sample = self.sample(&old);
