@@ -118,7 +118,7 @@ chaos: binaries ## teardowns with faults: throttling, killed functions, stops, f
 
 CDKD ?=
 .PHONY: interop
-interop: binaries tests/interop/node_modules infra/cdk/node_modules ## let a real cdkd deploy small CDK apps and play histories of previews on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps, histories, coming-back, retained-nested, construct, reference, month, month-by-age, or the name of a history>; SEED=<that of the first random history> (needs Node, and libfaketime for the month)
+interop: binaries tests/interop/node_modules infra/cdk/node_modules ## let a real cdkd deploy small CDK apps and play histories of previews on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps, histories, coming-back, retained-nested, origins, construct, reference, month, month-by-age, or the name of a history>; SEED=<that of the first random history> (needs Node, and libfaketime for the month)
 	@CDKD="$(CDKD)" SEED="$(SEED)" $(PY) tests/interop $(ONLY)
 
 .PHONY: conformance

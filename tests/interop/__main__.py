@@ -35,6 +35,7 @@ from interop.ordinary.coming_back import COMING_BACK, come_back  # noqa: E402
 from interop.ordinary.guide import GUIDE, follow_guide  # noqa: E402
 from interop.ordinary.nights import ORDINARY, Nights  # noqa: E402
 from interop.ordinary.team import Team  # noqa: E402
+from interop.origins.nights import ORIGINS, play_origins  # noqa: E402
 from interop.reference.by_age import BY_AGE, play_by_age  # noqa: E402
 from interop.reference.recording import REFERENCE, record  # noqa: E402
 from interop.retained_nested.night import RETAINED_NESTED, delete_moved_stacks  # noqa: E402
@@ -42,7 +43,7 @@ from interop.tidy import TIDY, Tidy  # noqa: E402
 from mails import Mailbox  # noqa: E402
 
 OF_APPS_JS = [*APPS, TIDY]
-ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, RETAINED_NESTED, CONSTRUCT, REFERENCE, MONTH, BY_AGE]
+ALL_APPS = [*OF_APPS_JS, GUIDE, ORDINARY, COMING_BACK, RETAINED_NESTED, ORIGINS, CONSTRUCT, REFERENCE, MONTH, BY_AGE]
 
 
 def main(chosen: list[str], folder: Path) -> int:
@@ -85,6 +86,8 @@ def main(chosen: list[str], folder: Path) -> int:
                         done = come_back(Team(ebb, command, account, cdkd))
                     elif name == RETAINED_NESTED:
                         done = delete_moved_stacks(Team(ebb, command, account, cdkd))
+                    elif name == ORIGINS:
+                        done = play_origins(cdkd)
                     elif name == CONSTRUCT:
                         done = install_both_ways(cdkd, folder)
                     elif name == REFERENCE:
