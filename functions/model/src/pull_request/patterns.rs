@@ -79,7 +79,7 @@ impl Patterns {
             return fitting;
         }
         for digits in name.split(|c: char| !c.is_ascii_digit()) {
-            if !digits.is_empty() && glob::exact(&filled(&self.patterns, digits)).is_ok_and(|set| set.is_match(name)) {
+            if !digits.is_empty() && filled(&self.patterns, digits).iter().any(|pattern| fits(pattern, name)) {
                 fitting.push(digits);
             }
         }
@@ -89,6 +89,30 @@ impl Patterns {
 
 fn filled(patterns: &[String], number: &str) -> Vec<String> {
     patterns.iter().map(|pattern| pattern.replace(NUMBER, number)).collect()
+}
+
+/// Says whether a pattern with no other wildcards than `*` and `?` matches the name. A sweep asks this for every stack before each
+/// teardown, and building a [`GlobSet`] each time would take far longer.
+fn fits(pattern: &str, name: &str) -> bool {
+    let (pattern, name) = (pattern.as_bytes(), name.as_bytes());
+    let (mut in_pattern, mut in_name) = (0, 0);
+    // The positions behind the last `*`. After a mismatch, that `*` takes one more character.
+    let mut behind_star = None;
+    while in_name < name.len() {
+        match pattern.get(in_pattern) {
+            Some(b'*') => {
+                in_pattern += 1;
+                behind_star = Some((in_pattern, in_name));
+            }
+            Some(&wanted) if wanted == b'?' || wanted == name[in_name] => (in_pattern, in_name) = (in_pattern + 1, in_name + 1),
+            _ => {
+                let Some((pattern_from, name_from)) = behind_star else { return false };
+                (in_pattern, in_name) = (pattern_from, name_from + 1);
+                behind_star = Some((in_pattern, in_name));
+            }
+        }
+    }
+    pattern[in_pattern..].iter().all(|wanted| *wanted == b'*')
 }
 
 /// Says what is wrong with a pattern, and how to mend it.
@@ -118,4 +142,33 @@ fn problem(pattern: &str) -> Option<String> {
         }
     }
     None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// All texts of at most four of these characters.
+    fn texts(characters: &str) -> Vec<String> {
+        let mut all = vec![String::new()];
+        let mut next = 0;
+        while all[next].len() < 4 {
+            for character in characters.chars() {
+                all.push(format!("{}{character}", all[next]));
+            }
+            next += 1;
+        }
+        all
+    }
+
+    #[test]
+    fn a_pattern_fits_the_same_names_as_its_glob() {
+        for rest in texts("ab*?") {
+            let pattern = format!("S{rest}");
+            let set = glob::exact(std::slice::from_ref(&pattern)).unwrap();
+            for name in texts("ab").iter().map(|rest| format!("S{rest}")) {
+                assert_eq!(fits(&pattern, &name), set.is_match(&name), "{pattern} and {name}");
+            }
+        }
+    }
 }
