@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use ebb_engine::previews::records::{self, Records};
+use ebb_engine::sweep::previews::PreviewPatterns;
 use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
-use ebb_model::pull_request::Repository;
+use ebb_model::pull_request::{Patterns, Repository};
 use ebb_model::time::days;
 use ebb_model::{Bucket, Clock, Result, RunError, RunResult, StackKey, root_of};
 
 use crate::bucket::if_unchanged::{Edit, Update};
+use crate::bucket::retry::retry_transient;
 use crate::cdkd::state_file::from_journal;
 use crate::{keys_under, listed_under, purge, try_at_once};
 
@@ -16,6 +18,18 @@ use crate::{keys_under, listed_under, purge, try_at_once};
 pub async fn read_all(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<Records>> {
     let reads: Vec<_> = keys(bucket, prefix).await?.into_iter().map(|key| read(bucket, key)).collect();
     Ok(try_at_once(reads).await?.into_iter().flatten().collect())
+}
+
+/// Returns the patterns of the `parameter` `Previews` and of the workflows that have reported under the prefix. Fails if a record
+/// cannot be read, because it may put any stacks together.
+pub async fn read_patterns(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    prefix: &str,
+    parameter: &Patterns,
+) -> Result<PreviewPatterns> {
+    let all = retry_transient(clock, || read_all(bucket, prefix)).await?;
+    Ok(PreviewPatterns::new(parameter, &all))
 }
 
 pub async fn read(bucket: &dyn Bucket, key: String) -> Result<Option<Records>> {

@@ -56,7 +56,7 @@ fn selection(stacks: &[NamedStack]) -> Selection {
     for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {
         let Some(by) = stacks.iter().position(|stack| stack.is(other)) else { continue };
         if other.imports {
-            imports.push(Link { by: Some(by), on, hold: Hold::Import });
+            imports.push(Link { by: Some(by), on, hold: Hold::Import, is_kept: false });
         } else {
             let NeededBy { stack, region, .. } = other.clone();
             let kind = if other.only_access { TieKind::Grants } else { TieKind::Needs };

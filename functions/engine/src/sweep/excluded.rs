@@ -50,9 +50,9 @@ pub enum Problem {
     PartlyTagged,
     /// The stack meets every condition, but only cdkd can delete it.
     NeedsCdkd,
-    /// The stack meets every condition, but waits for a stack that the sweep never chooses.
+    /// The stack meets every condition, but another stack needs it. The sweep never chooses that one, or the wait has been long.
     StillNeeded,
-    /// The stack has been due for twice the sweep's age, but another stack of its preview is still in use.
+    /// The stack has been due for a long time, but another stack of its preview is still in use.
     PreviewInUse,
     /// The stack meets every condition, but is in a cycle of stacks that this sweep can never tear down.
     Cycle,
@@ -84,9 +84,12 @@ impl Problem {
             Problem::NeedsCdkd => "run the command of cdkd that the reason names",
             Problem::StillNeeded => {
                 "tear down or change the stack that the reason names, or tear the waiting stack down by itself: its dry run says \
-                 what stays"
+                 what stays. If it should stay, exclude it from the sweep"
             }
-            Problem::PreviewInUse => "tear the stack down by its name if no one needs it. Otherwise deploy it again, or keep it",
+            Problem::PreviewInUse => {
+                "tear the stack down by its name if no one needs it, or else keep it. If the stacks are not one preview, give them \
+                 different values in the tag `preview`"
+            }
             Problem::Cycle => "do what the reason says; the next sweep then deletes the rest of the cycle",
             Problem::NeedsTeardown => "tear the stack down by its name; its dry run says which options it needs",
             Problem::RetainedNotAllowed => {

@@ -10,6 +10,7 @@ pub mod failures;
 pub mod last_deployment;
 pub mod leftovers;
 mod locations;
+mod long_waits;
 mod losses;
 mod lost_data;
 pub mod lost_tags;

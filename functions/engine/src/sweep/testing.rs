@@ -7,6 +7,7 @@ use ebb_model::cdkd::deployment::Deployment;
 use ebb_model::{Instant, Layout, RunError, RunResult, StateDoc};
 use serde_json::{Value, json};
 
+use super::previews::PreviewPatterns;
 use super::select::{Forecast, Selection, pick, settle};
 use super::tree::{ListedState, Tree, trees};
 use super::{BucketLocation, Location, Select, Sweep};
@@ -184,10 +185,20 @@ pub fn sweep(select: Select, dry_run: bool) -> Sweep {
 
 /// The selection when `judge` checks every picked stack.
 pub(super) fn selection_by(stacks: &[Stack], select: &Select, judge: impl Fn(&str) -> Result<Forecast, RunError>) -> Selection {
+    selection_under(&PreviewPatterns::default(), stacks, select, judge)
+}
+
+/// The same in an installation that knows these patterns of previews.
+pub(super) fn selection_under(
+    patterns: &PreviewPatterns,
+    stacks: &[Stack],
+    select: &Select,
+    judge: impl Fn(&str) -> Result<Forecast, RunError>,
+) -> Selection {
     let trees = fleet(stacks, select.due_tag.as_deref());
     let (picked, left) = pick(&trees, select, NOW);
     let judged = picked.into_iter().map(|n| (n, judge(&trees[n].stack))).collect();
-    settle(&sweep(select.clone(), false), select, &trees, judged, left)
+    settle(&sweep(select.clone(), false), select, patterns, &trees, judged, left)
 }
 
 pub fn selection(stacks: &[Stack], select: &Select) -> Selection {

@@ -49,6 +49,8 @@ pub(crate) struct Link {
     pub(crate) by: Option<usize>,
     pub(crate) on: usize,
     pub(crate) hold: Hold,
+    /// Whether a person is known to keep the stack `by`.
+    pub(crate) is_kept: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,7 +72,7 @@ impl Link {
     }
 
     /// Whether its stack waits. `goes` says whether the sweep deletes the other stack's tree.
-    fn holds(&self, goes: impl Fn(usize) -> bool) -> bool {
+    pub(super) fn holds(&self, goes: impl Fn(usize) -> bool) -> bool {
         matches!(self.hold, Hold::Import | Hold::Need { .. }) && self.by.is_none_or(|by| !goes(by))
     }
 }
@@ -88,7 +90,8 @@ pub(super) fn reads(trees: &[Tree], strong: bool) -> Vec<Link> {
             edges.extend(source.filter(|source| *source != consumer).map(|source| (consumer, source)));
         }
     }
-    edges.into_iter().map(|(by, on)| Link { by: Some(by), on, hold: if strong { Hold::Import } else { Hold::None } }).collect()
+    let hold = if strong { Hold::Import } else { Hold::None };
+    edges.into_iter().map(|(by, on)| Link { by: Some(by), on, hold: hold.clone(), is_kept: false }).collect()
 }
 
 /// The imports and the weak reads that the states record, each from a consumer to its producer.
@@ -106,7 +109,12 @@ pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
 pub(crate) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link> {
     let imports: Vec<Edge> = links.iter().filter_map(Link::edge).collect();
     let (producers, importers) = (stack_order::Reach::from_edges(&imports), BTreeSet::from_iter(&imports));
+    let kept = BTreeSet::from_iter(claims.iter().filter(|claim| claim.prospect == Prospect::Kept).filter_map(|claim| claim.by));
+    for import in &mut links {
+        import.is_kept = import.by.is_some_and(|by| kept.contains(&by));
+    }
     for Claim { on, by, tie, prospect } in claims {
+        let is_kept = prospect == Prospect::Kept;
         // An importer is torn down before its producer, whatever the producer needs of it.
         let is_settled = by.is_some_and(|by| importers.contains(&(by, on)) || producers.leads(on, by));
         let holds = match tie.kind {
@@ -116,9 +124,9 @@ pub(crate) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link>
         };
         if holds && !is_settled {
             let is_for_good = prospect == Prospect::Never && tie.kind != TieKind::Imports;
-            links.push(Link { by, on, hold: Hold::Need { words: tie.words, is_for_good } });
+            links.push(Link { by, on, hold: Hold::Need { words: tie.words, is_for_good }, is_kept });
         } else if tie.kind == TieKind::Grants && by.is_some_and(|by| producers.leads(on, by)) {
-            links.push(Link { by, on, hold: Hold::AccessOfProducer });
+            links.push(Link { by, on, hold: Hold::AccessOfProducer, is_kept });
         }
     }
     links

@@ -9,10 +9,11 @@ use std::collections::BTreeMap;
 use ebb_engine::Graph;
 use ebb_engine::retention::key_names::KeyNames;
 use ebb_engine::retention::outside_data::EarlierUses;
-use ebb_engine::sweep::previews::OtherPreviews;
-use ebb_model::{Result, Run, Scope, StackKey, root_of};
+use ebb_engine::sweep::previews::{Neighbour, OtherPreviews};
+use ebb_model::{Result, Scope, StackKey, root_of};
 use ebb_store::IndexedState;
 use ebb_store::cdkd::stack_history::{OtherHistories, OtherStack};
+use ebb_store::previews::read_patterns;
 
 use crate::neighbours::Neighbourhood;
 
@@ -36,7 +37,7 @@ pub(super) async fn read(
     } else {
         states
     };
-    let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at.run, graph, states)).await?;
+    let histories = OtherHistories::read(at.bucket, at.clock, at.index, &possible_users(at, graph, states).await).await?;
     for uses in &histories.uses {
         keys.add_foreign_aliases(&uses.alias_targets);
     }
@@ -48,17 +49,30 @@ pub(super) async fn read(
 
 /// Returns the stacks of the run's region whose history may have used its keys, except those of other previews. A key encrypts
 /// data only in its own region.
-fn possible_users<'a>(run: &Run, graph: &Graph, states: &'a [(String, IndexedState)]) -> Vec<OtherStack<'a>> {
+async fn possible_users<'a>(at: Neighbourhood<'_>, graph: &Graph, states: &'a [(String, IndexedState)]) -> Vec<OtherStack<'a>> {
+    let run = at.run;
     let mut trees: BTreeMap<(&str, &str), Vec<&IndexedState>> = BTreeMap::new();
     for (prefix, state) in states.iter().filter(|(_, state)| state.listed.region.as_ref() == Some(&run.region)) {
         trees.entry((prefix, root_of(&state.listed.stack))).or_default().push(state);
     }
     // A teardown's own history has its nested stacks. A stack with leftovers may be deployed again.
     trees.retain(|(prefix, stack), _| *prefix != run.prefix || !run.deletes_state_of(stack));
-    let other_previews = OtherPreviews::new(root_of(&run.stack), graph.nodes(), trees.keys().map(|(_, stack)| *stack));
+    if trees.is_empty() {
+        return Vec::new();
+    }
+    let patterns = read_patterns(at.bucket, at.clock, &run.prefix, &at.guardrails.previews).await;
+    let mut neighbours = Vec::new();
+    for ((_, stack), states) in &trees {
+        neighbours.push(Neighbour { stack, summaries: states.iter().filter_map(|state| state.summary()).collect() });
+    }
+    let other_previews = match patterns {
+        Ok(patterns) => OtherPreviews::find(root_of(&run.stack), graph.nodes(), &neighbours, &patterns),
+        // Any stack may be of the run's preview.
+        Err(_) => OtherPreviews::default(),
+    };
     let mut users = Vec::new();
-    for ((prefix, stack), states) in trees {
-        if !other_previews.contains(stack, states.iter().filter_map(|state| state.summary())) {
+    for (position, ((prefix, stack), states)) in trees.into_iter().enumerate() {
+        if !other_previews.contains(position) {
             users.push(OtherStack { key: StackKey::new(prefix, stack, &run.region), states });
         }
     }

@@ -69,11 +69,13 @@ impl Forecaster<'_> {
         let deps = self.deps_at(sweep.notice_until.unwrap_or(Instant::EPOCH));
         let trees = self.with_pushes(now, select).await;
         let (bucket, clock, prefix) = (now.bucket, &*deps.services.clock, &now.place.prefix);
-        let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &[] };
+        let parameter = &self.guardrails.previews;
+        let reader = PreviewReader { bucket, clock, prefix, select, parameter, began: sweep.timestamp, locked: &[] };
         let mut asked =
             Vec::from_iter(chosen.iter().map(|one| StackRef { stack: one.stack.clone(), region: one.region.clone() }));
         asked.retain(|stack| select.regions.is_empty() || select.regions.contains(&stack.region));
-        let previews = reader.read(&trees, &asked).await;
+        // The sweep may be able to read the records later, so no stack is known to stay.
+        let previews = reader.read(&trees, &asked).await.unwrap_or_default();
         let mut waiting = BTreeMap::new();
         for stack in asked {
             if let Some(other) = previews.waits_for(&stack) {

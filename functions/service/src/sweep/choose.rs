@@ -141,10 +141,11 @@ pub(crate) async fn examine(
         locked.clear();
     }
     let (clock, prefix, select) = (&*deps.services.clock, &location.prefix, &location.select);
-    let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &locked };
+    let parameter = &deps.guardrails.previews;
+    let reader = PreviewReader { bucket, clock, prefix, select, parameter, began: sweep.timestamp, locked: &locked };
     let due = Vec::from_iter(picked.iter().map(|&n| trees[n].stack_ref()));
     let (states, previews) = tokio::join!(candidates.neighbours(&picked), reader.read(&trees, &due));
-    let states = states?;
+    let (states, previews) = (states?, previews?);
     let bucket = &ReadOnce::new(bucket);
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded, previews }, claims, &earlier);

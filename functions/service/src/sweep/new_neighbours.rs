@@ -57,12 +57,17 @@ pub(super) async fn ask(
         return vec![Err(run_error); rows.len()];
     }
     let (clock, prefix, select) = (&*deps.services.clock, &location.prefix, &location.select);
-    let reader = PreviewReader { bucket, clock, prefix, select, began: sweep.timestamp, locked: &states.locked };
+    let parameter = &deps.guardrails.previews;
+    let reader = PreviewReader { bucket, clock, prefix, select, parameter, began: sweep.timestamp, locked: &states.locked };
     let asked = Vec::from_iter(picked.iter().map(|&n| trees[n].stack_ref()));
 
     let to_compare = Vec::from_iter(rows.iter().zip(&picked).filter(|(row, _)| starting.contains(&row.n)).map(|(_, n)| *n));
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
     let (compared, previews) = tokio::join!(candidates.compare(&to_compare, &states), reader.read(&trees[..with_state], &asked));
+    let previews = match previews {
+        Ok(previews) => previews,
+        Err(run_error) => return vec![Err(run_error); rows.len()],
+    };
     let Compared { verdicts, claims, .. } = compared;
     let mut verdicts = BTreeMap::from_iter(verdicts);
     let ties = TiesNow::new(&trees, claims);

@@ -1,12 +1,14 @@
-//! Reads the keeps and the locks that make a whole preview wait. The choice, each turn and every forecast ask this.
+//! Reads which stacks are one preview, and the keeps and locks that make it wait. The choice, each turn and every forecast ask this.
 
-use ebb_engine::sweep::previews::{InUse, Previews};
+use ebb_engine::sweep::previews::{InUse, PreviewPatterns, Previews};
 use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::keys::kept_folder;
+use ebb_model::pull_request::Patterns;
 use ebb_model::{Bucket, Clock, Instant, Refusal, Result, RunError, StackKey, StackRef};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::keeps::check_kept_among;
 use ebb_store::lock::is_held_by_other;
+use ebb_store::previews::read_patterns;
 use ebb_store::{at_once, keys_under};
 
 /// The previews under one prefix, for the conditions of one sweep.
@@ -15,6 +17,8 @@ pub(crate) struct PreviewReader<'a> {
     pub(crate) clock: &'a dyn Clock,
     pub(crate) prefix: &'a str,
     pub(crate) select: &'a Select,
+    /// The parameter `Previews`.
+    pub(crate) parameter: &'a Patterns,
     /// When the sweep began.
     pub(crate) began: Instant,
     /// The stacks for which the listing shows a lock.
@@ -24,11 +28,17 @@ pub(crate) struct PreviewReader<'a> {
 impl PreviewReader<'_> {
     /// Groups the `trees` into previews, and notes the keeps and locks that make those of the `asked` stacks wait. The `trees`
     /// need their pushes. It reads nothing for the previews of other stacks than the `asked` ones.
-    pub(crate) async fn read(&self, trees: &[Tree], asked: &[StackRef]) -> Previews {
-        let mut previews = Previews::find(trees, self.locked, self.select, self.began);
+    pub(crate) async fn read(&self, trees: &[Tree], asked: &[StackRef]) -> Result<Previews> {
+        // The workflow's own sweep names the stacks of each preview.
+        let patterns = if asked.is_empty() || self.select.closed.is_some() {
+            PreviewPatterns::default()
+        } else {
+            read_patterns(self.bucket, self.clock, self.prefix, self.parameter).await?
+        };
+        let mut previews = Previews::find(trees, self.locked, self.select, &patterns, self.began);
         let stacks = previews.stacks_with(asked);
         if stacks.is_empty() {
-            return previews;
+            return Ok(previews);
         }
         let folder = kept_folder(self.prefix);
         let keeps =
@@ -41,7 +51,7 @@ impl PreviewReader<'_> {
                 Err(error) => previews.note(stack, InUse::Unknown(error)),
             }
         }
-        previews
+        Ok(previews)
     }
 
     /// Says whether the stack is kept or someone else holds its lock, or returns `None` if neither is the case.

@@ -9,6 +9,7 @@
 use std::time::Duration;
 
 use ebb_model::cdkd::history::{Push, PushEnd};
+use ebb_model::time::days;
 use ebb_model::time::words::day_and_time;
 use ebb_model::{Instant, Refusal, Result, RunError, text};
 
@@ -16,6 +17,9 @@ use super::ttl::Ttl;
 use crate::sweep::due::TagReading;
 use crate::sweep::tree::Facts;
 use crate::sweep::{Select, Tree};
+
+/// How long a stack may wait after its due date, if the sweep has no age by which to measure that.
+const LONG_WAIT_AFTER_DATE: Duration = days(7);
 
 /// What cdkd's events add to the states of a stack. It is empty until someone has read them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -115,11 +119,25 @@ impl Tree {
         Some(facts.pushes.certain().start(facts.deployed_at?, facts.period(select).unwrap_or(0)).at)
     }
 
-    /// Whether it has been due for twice the age at which the sweep takes it.
+    /// Whether it has been due for twice the age at which the sweep takes it, or for a week if only a date makes it due. Without an
+    /// age or a date, nothing says since when a sweep has wanted the stack, so it is never overdue.
     pub(crate) fn is_long_overdue(&self, select: &Select, now: Instant) -> bool {
-        let period = self.facts.as_ref().ok().and_then(|facts| facts.period(select));
-        let (Some(period), Some(pushed_at)) = (period, self.last_push_at(select)) else { return false };
-        select.counts_pushes() && now >= pushed_at + Duration::from_secs(period).saturating_mul(3)
+        let Ok(facts) = &self.facts else { return false };
+        let (mut due_at, mut long_wait) = (None, LONG_WAIT_AFTER_DATE);
+        if let (Some(period), Some(pushed_at)) = (facts.period(select), self.last_push_at(select)) {
+            let by_pull_request = facts.due_by_pull_request(period).map(|(at, _)| at);
+            due_at = by_pull_request.max(Some(pushed_at + Duration::from_secs(period)));
+            long_wait = Duration::from_secs(period).saturating_mul(2);
+        }
+        if let Some(tag) = &select.due_tag
+            && let TagReading::Is(date) = facts.due.date(tag, facts.deployed_at)
+        {
+            due_at = due_at.max(Some(date));
+        }
+        if let Some(Ttl::Until(date)) = facts.ttl(select) {
+            due_at = due_at.max(Some(date));
+        }
+        due_at.is_some_and(|due_at| now >= due_at + long_wait)
     }
 
     /// Refuses a stack that a sweep has chosen at `chosen_at`, and would not have chosen with the pushes that it has now.

@@ -1,4 +1,4 @@
-//! What GitHub's answers mean for a sweep. They only spare stacks.
+//! What GitHub's answers mean for the age of a stack. They make no stack due.
 //!
 //! For a sweep by age, "seen open" counts as a deployment. For example, a sweep takes what is older than 14 days, and the workflow
 //! last saw pull request 42 open on 1 March. Its stacks are due on 15 March at the earliest, however old their deployment is.
@@ -21,19 +21,31 @@ pub struct SeenInUse {
     number: u64,
     at: Option<Instant>,
     grace_until: Option<Instant>,
+    is_labelled: bool,
 }
 
 impl SeenInUse {
     pub fn from_record(record: &Record) -> SeenInUse {
-        SeenInUse { number: record.number, at: record.in_use_at, grace_until: record.grace_until }
+        SeenInUse {
+            number: record.number,
+            at: record.in_use_at,
+            grace_until: record.grace_until,
+            is_labelled: record.is_labelled,
+        }
     }
 }
 
 impl Facts {
     /// Says why a pull request spares the stack at `now` from a sweep that takes it after `period` seconds.
     pub(super) fn spared_by_pull_request(&self, period: u64, now: Instant) -> Option<String> {
+        let (until, why) = self.due_by_pull_request(period)?;
+        (until > now).then(|| format!("{why}, so it is due on {} UTC", day_and_time(until)))
+    }
+
+    /// Returns until when its pull requests spare the stack from such a sweep, and why.
+    pub(super) fn due_by_pull_request(&self, period: u64) -> Option<(Instant, String)> {
         let mut latest: Option<(Instant, String)> = None;
-        for SeenInUse { number, at, grace_until } in &self.pull_requests {
+        for SeenInUse { number, at, grace_until, .. } in &self.pull_requests {
             let by_use = at.map(|at| {
                 let why = format!("pull request {number} was open or had the label {KEEP_LABEL} on {} UTC", day_and_time(at));
                 (at + Duration::from_secs(period), why)
@@ -41,12 +53,16 @@ impl Facts {
             let by_grace = grace_until.map(|until| (until, format!("pull request {number} is closed, but within its grace")));
             latest = latest.max(by_use).max(by_grace);
         }
-        let (until, why) = latest?;
-        (until > now).then(|| format!("{why}, so it is due on {} UTC", day_and_time(until)))
+        latest
     }
 }
 
 impl Tree {
+    /// Says whether the stack's pull request had the label that keeps a preview when the workflow last reported it.
+    pub(crate) fn is_labelled(&self) -> bool {
+        self.facts.as_ref().is_ok_and(|facts| facts.pull_requests.iter().any(|seen| seen.is_labelled))
+    }
+
     /// Refuses a stack that is not as `ebb previews delete` has judged it. A reopened pull request may have deployed it since.
     pub(super) fn check_as_judged(&self, closed: &ClosedPreviews) -> Result<()> {
         let Some((_, judged)) = closed.find(&self.stack, &self.region) else {

@@ -19,9 +19,10 @@ pub use super::conditions::names::NamePatterns;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{ByItself, Excluded, Problem};
 use super::failures::Failures;
+use super::long_waits::Waits;
 use super::origin::Origin;
 use super::plan::{Binding, SweepPlan};
-use super::previews::{InUse, Previews};
+use super::previews::{InUse, PreviewPatterns, Previews};
 use super::stuck::StuckLeftover;
 use super::terms::Term;
 use super::tree::Tree;
@@ -224,12 +225,13 @@ pub fn stray(tree: &Tree, select: &Select) -> Option<Excluded> {
 pub fn settle(
     sweep: &Sweep,
     select: &Select,
+    patterns: &PreviewPatterns,
     trees: &[Tree],
     judged: Vec<(usize, Result<Forecast>)>,
     excluded: Vec<Excluded>,
 ) -> Selection {
     let links = [waiting::reads(trees, true), waiting::reads(trees, false)].concat();
-    let previews = Previews::find(trees, &[], select, sweep.timestamp);
+    let previews = Previews::find(trees, &[], select, patterns, sweep.timestamp);
     settle_links(sweep, select, trees, Judged { verdicts: judged, excluded, previews }, &links, &Earlier::default())
 }
 
@@ -275,7 +277,7 @@ pub(crate) fn settle_links(
         excluded.extend(waiting::take_waiting(trees, links, forecasts));
     };
     let in_use = |previews: &Previews, forecasts: &BTreeMap<usize, Forecast>| {
-        Vec::from_iter(forecasts.keys().filter_map(|&n| Some((n, previews.exclusion(&trees[n], select, sweep.timestamp)?))))
+        Vec::from_iter(forecasts.keys().filter_map(|&n| Some((n, previews.exclusion(&trees[n])?))))
     };
     let mut left = cycles::import_cycles(trees, &among(&strong, &forecasts));
     // A stack whose state could not be read may need any stack. Its teardown would retain what the sweep has to wait for.
@@ -299,6 +301,9 @@ pub(crate) fn settle_links(
     }
     left.extend(in_use(&previews, &forecasts));
     leave(&mut forecasts, left);
+    if sweep.scope() == Scope::Stack {
+        Waits { trees, links, previews: &previews, chosen: &forecasts }.report_long_ones(&mut excluded, select, sweep.timestamp);
+    }
 
     // Every link sets the order. In a cycle, only imports do.
     let reads = edges(|hold| *hold != Hold::AccessOfProducer);

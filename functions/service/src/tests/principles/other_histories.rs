@@ -72,14 +72,31 @@ async fn the_key_of_a_writer_that_another_stack_has_dropped_stays_with_the_own_b
 async fn a_preview_reads_all_histories_but_those_of_other_previews() {
     for (other, status) in [
         ("Shop-pr-1-Api", Status::Retained),
+        ("Shop-pr-1-Shard-2", Status::Retained),
         ("Reports", Status::Retained),
         ("Platform-2", Status::Retained),
         ("Shop-pr-2-Api", Status::Deleted),
+        ("Shop-pr-2-Shard-1", Status::Deleted),
     ] {
         let fixture = with_stack(json!({}));
         deploy(&fixture, "Shop-pr-1-Data", json!({"Key": key()}));
         redeploy(&fixture, other, json!({"Data": logs("Retain")}), json!({})).await;
         assert_eq!(tear_down(&fixture, run_of("Shop-pr-1-Data"), &[]).await.resources["Shop-pr-1-Data/Key"].status, status);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn it_reads_what_a_pattern_counts_to_its_preview_and_everything_if_a_record_is_unreadable() {
+    for (other, is_damaged, status) in
+        [("Shop-2-pr7", false, Status::Retained), ("Shop-1-pr8", false, Status::Deleted), ("Shop-1-pr8", true, Status::Retained)]
+    {
+        let fixture = Fixture::with(&[("EBB_PREVIEWS", "Shop-?-pr{number}")]);
+        if is_damaged {
+            fixture.put("ebb/previews/cdkd/7.json", "{");
+        }
+        deploy(&fixture, "Shop-1-pr7", json!({"Key": key()}));
+        redeploy(&fixture, other, json!({"Data": logs("Retain")}), json!({})).await;
+        assert_eq!(tear_down(&fixture, run_of("Shop-1-pr7"), &[]).await.resources["Shop-1-pr7/Key"].status, status, "{other}");
     }
 }
 

@@ -76,6 +76,38 @@ async fn a_long_wait_needs_attention_unless_it_is_for_a_keep() {
     assert_eq!(night(&fixture, 1, by_age(), clean).await.result(), "NothingToDo");
 }
 
+#[tokio::test(start_paused = true)]
+async fn neither_does_a_wait_that_ends_at_a_keep_through_other_stacks() {
+    // `Shop-Base` waits for `Shop-Mid`, which waits for a stack of the preview or for `Shop-Web`.
+    for (user, kept) in [("Shop-1-Api", "Shop-1-Api"), ("Shop-1-Api", "Shop-1-Young"), ("Shop-Web", "Shop-Web")] {
+        for is_import in [true, false] {
+            let days = if user == kept { 1 } else { 30 };
+            let user = if is_import { importing(stack(user, days, &[]), "Shop-Mid") } else { stack(user, days, &["Shop-Mid"]) };
+            let fixture = bucket(&[
+                stack("Shop-Base", 30, &[]),
+                stack("Shop-Mid", 30, &["Shop-Base"]),
+                user,
+                stack("Shop-1-Young", 1, &[]),
+            ]);
+            let found = night(&fixture, 0, by_age(), clean).await;
+            assert_eq!((found.result(), &found.entry("Shop-Base")["problem"]), ("Partial", &json!("StillNeeded")));
+            keep(&fixture, kept);
+            assert_eq!(night(&fixture, 1, by_age(), clean).await.result(), "NothingToDo", "{kept} {is_import}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_parameter_counts_at_each_turn() {
+    let fixture = Fixture::with(&[("EBB_PREVIEWS", "Shop-{number}-*")]);
+    put(&fixture, &[stack("Shop-1-Api", 5, &[]), stack("Shop-2-Api", 4, &[])]);
+    let meanwhile = |input: &Value| {
+        lock(&fixture, "Shop-2-Shard-1", T + days(1));
+        clean(input)
+    };
+    assert_eq!(night(&fixture, 0, by_age(), meanwhile).await.started(), ["Shop-1-Api"]);
+}
+
 /// The first group is `Shop-1-Api` and `Shop-1-Data`. While its first stack is deleted, something happens to the second preview.
 #[tokio::test(start_paused = true)]
 async fn a_use_that_begins_after_the_choice_spares_the_whole_preview() {

@@ -192,7 +192,8 @@ async fn a_healthy_night_ends_green() {
     let (mut consumer, mut later) = (state("Consumer", json!({})), state("Later", json!({TAG: "2999-01-01"})));
     consumer["imports"] = json!([{"sourceStack": "Producer", "sourceRegion": "us-east-1", "exportName": "Url"}]);
     later["pendingMovesOut"] = json!([{"logicalId": "Old"}]);
-    for state in [due("First"), due("Second"), due("Producer"), consumer, later] {
+    let producer = state("Producer", json!({TAG: (T - days(1)).timestamp().to_string()}));
+    for state in [due("First"), due("Second"), producer, consumer, later] {
         put(&fixture, &state);
     }
     let night = night(&fixture, request(json!({"dueTag": TAG, "limit": 1}))).await;

@@ -84,14 +84,34 @@ async fn a_record_makes_no_stack_due_and_does_not_hold_a_sweep_without_an_age() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn records_that_cannot_be_read_stop_a_sweep_by_age_until_they_are_removed() {
-    let fixture = previews();
-    fixture.put(RECORDS, "{");
-    let sweep = super::read(&fixture, by_age()).await.sweep.unwrap();
-    let selected = json!(super::select(&fixture, &sweep, 0).await);
-    assert!(selected["chosen"] == 0 && selected.to_string().contains("Delete that object"), "{selected}");
-    fixture.bucket.memory.raw_delete(RECORDS);
-    assert_eq!(night(&fixture, 1, by_age(), clean).await.started().len(), 4);
+async fn records_that_cannot_be_read_stop_a_sweep_until_they_are_removed() {
+    for input in [by_age(), request(json!({"names": ["Shop-*"]}))] {
+        let fixture = previews();
+        fixture.put(RECORDS, "{");
+        let sweep = super::read(&fixture, input.clone()).await.sweep.unwrap();
+        let selected = json!(super::select(&fixture, &sweep, 0).await);
+        assert!(selected["chosen"] == 0 && selected.to_string().contains("Delete that object"), "{selected}");
+        fixture.bucket.memory.raw_delete(RECORDS);
+        assert_eq!(night(&fixture, 1, input, clean).await.started().len(), 4);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_wait_counts_from_the_last_use_and_one_for_the_label_needs_no_attention() {
+    let open = json!({"state": {"is": "open"}, "inUseAt": T});
+    for (first, second, result) in [
+        (json!({}), open.clone(), "Partial"),
+        (json!({"inUseAt": T - days(4)}), open, "NothingToDo"),
+        (json!({}), json!({"isLabelled": true, "inUseAt": T}), "NothingToDo"),
+    ] {
+        let fixture = bucket(&[stack("Shop-1-Data", 30, &[]), stack("Shop-2-Api", 30, &["Shop-1-Data"])]);
+        if second["isLabelled"] == true {
+            // No record has this stack, which waits for its preview.
+            put(&fixture, &[stack("Shop-2-Extra", 30, &[])]);
+        }
+        store(&fixture, &[record(1, first), record(2, second)]);
+        assert_eq!(night(&fixture, 0, by_age(), clean).await.result(), result);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -90,8 +90,8 @@ impl Generator {
         let goal = self.with_table(stack, "Delete");
         let trouble = *self.rng.pick(&[Trouble::None, Protection, Protection, Blocker, Keep, Lock, Import, Stop]);
         self.cause(trouble, &goal);
-        // A keep is no failure, so only whoever names the stack gets advice. A stop has no result. In a sweep, a stack
-        // waits for its importer, which needs no attention.
+        // A keep is no failure, so only whoever names the stack gets advice. A stop has no result. In a sweep without an age,
+        // a stack waits for its importer, which needs no attention.
         let source = match trouble {
             Trouble::None => "plan",
             Keep => *self.rng.pick(&["plan", "result"]),
