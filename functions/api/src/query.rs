@@ -5,7 +5,7 @@ use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::summary::{StackReport, WarningGroup};
 use ebb_model::json::is_default;
 use ebb_model::request::{check_location, check_stack, check_target};
-use ebb_model::{Request, Result, RunError, StackRef, Target};
+use ebb_model::{Instant, Request, Result, RunError, StackRef, Target};
 use serde::{Deserialize, Serialize};
 
 use crate::concurrency::Concurrency;
@@ -26,6 +26,8 @@ pub enum Question {
     },
     /// A [`super::list::FoundStack`] for each region in which the stack has a state or a lock.
     Stack { place: Place, stack: String, region: Option<String> },
+    /// Each [`StackRef`] that uses one of the `kept` stacks, also through others, and that may be deleted before `until`.
+    DueUsers { place: Place, kept: Vec<StackRef>, until: Instant },
     /// Each [`StackRef`] that is kept, also if the stack is gone.
     Keeps { place: Place },
     /// The [`super::progress::RunProgress`] of a teardown. `null` until it has made its first plan.

@@ -3,6 +3,7 @@
 mod by_event;
 mod find;
 mod pattern;
+mod users;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,6 +22,7 @@ use serde_json::{Value, json};
 
 use self::find::KeepPurpose;
 use self::pattern::{Taken, is_pattern};
+use self::users::NewKeeps;
 use crate::app::App;
 use crate::args::{Global, StackFlags};
 use crate::error::{Error, ExitCode, Result, worse};
@@ -129,14 +131,17 @@ pub(crate) async fn keep(
     let wish = wish_of(who);
     let requests: Vec<KeepRequest> = stacks.iter().map(|stack| wish.request(stack.clone(), &place)).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
-    let (mut code, mut kept) = (0, Vec::new());
-    let change = async |request: &KeepRequest| app.change(&KeeperRequest::Keep(request.clone())).await;
+    let (mut code, mut kept, mut first_end) = (0, Vec::new(), Instant::MAX);
+    let change = async |request: &KeepRequest| app.change::<KeepReply>(&KeeperRequest::Keep(request.clone())).await;
     let mut replies =
         std::pin::pin!(stream::iter(&requests).zip(stream::iter(&requests).map(change).buffered(changes_at_once(&stacks))));
     while let Some((request, reply)) = replies.next().await {
         let words = StackWords { stack: &request.stack, account: app.account_of(&place) };
         let ended = match reply {
-            Ok(reply) => tell(&reply, words, &place, &app.global, screen),
+            Ok(reply) => {
+                first_end = first_end.min(reply.answer.keeping.kept().until);
+                tell(&reply, words, &place, &app.global, screen)
+            }
             Err(error) => named.failed(words, error, screen)?,
         };
         code = worse(code, ended);
@@ -146,6 +151,11 @@ pub(crate) async fn keep(
         && let Err(error) = warn_of_notices(&kept, &place, app, screen).await
     {
         screen.warn(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message));
+    }
+    if !kept.is_empty() {
+        // A stack can already be kept for longer than this person has asked.
+        let until = first_end.min(clock::now() + length);
+        users::tell(NewKeeps { stacks: &kept, until, length, why }, &place, app, screen).await;
     }
     Ok(worse(code, tell_misses(&misses, screen)))
 }

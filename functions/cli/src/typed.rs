@@ -89,7 +89,7 @@ mod tests {
                 true,
             ),
             Verb::List | Verb::Release | Verb::Unlock => (named, true),
-            Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8)]), true),
+            Verb::Keep => (named.names(["Api"]).flags([Flag::ForDays(8), Flag::Why("-Ana's demo")]), true),
             Verb::Save => (named.names(["Orders", "Store/Old Files"]), true),
             Verb::Restore => (named.flags([Flag::Check(Check::Data, &["0a1b".to_owned(), "2c3d".to_owned()])]), true),
             Verb::Leftovers => (named.flags([Flag::Verbose]), true),

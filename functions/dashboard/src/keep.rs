@@ -6,9 +6,9 @@ use ebb_engine::keeps::Kept;
 use ebb_model::{Arn, Instant, time};
 use ebb_render::command;
 use ebb_render::command::Ebb;
-use ebb_render::list::warning_despite_keep;
+use ebb_render::list::{warning_despite_keep, warning_of_due_users};
 use ebb_service::list::announced::sweeps;
-use ebb_service::list::still_chosen;
+use ebb_service::list::{due_users, still_chosen};
 use ebb_service::overview::site::Site;
 use ebb_store::keeps;
 use ebb_store::keeps::{Ending, UnreadKeep};
@@ -54,13 +54,14 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     write(stack, &Kept::new(widget.now + time::days(days), who, why, widget.now), widget, deps).await
 }
 
-/// Writes the keep, and renders the reply with a warning if a sweep still deletes the stack.
+/// Writes the keep, and renders the reply with a warning if a sweep still deletes the stack, or stacks that use it.
 async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &OverviewDeps) -> Result<Markup> {
     let location = deps.location().await?;
     let key = location.key(stack);
     let reply = keeps::write(&*location.bucket, &*deps.services.clock, &key, kept.clone(), UnreadKeep::Replace).await;
     let reply = reply.map_err(|error| has_failed("the keep has failed, so Ebb may still delete the stack", &error))?;
     let message = widget.words(stack).reply_to_keep(&reply, &|at| widget.when(at));
+    let until = reply.answer.keeping.kept().until;
     let done = match reply.answer.keeping {
         _ if reply.is_deleted => html! { (widget.message_about(stack, Tone::Note, &message)) (way_back(stack, widget)) },
         Keeping::Kept(_) => widget.message_about(stack, Tone::Good, &message),
@@ -69,7 +70,15 @@ async fn write(stack: &StackRef, kept: &Kept, widget: &Widget<'_>, deps: &Overvi
         Keeping::TooLate(_) => widget.message(Tone::Bad, &format!("{message}. {}", crate::stop::HOW)),
     };
     let warning = despite_keep(stack, location, widget, deps).await;
-    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } })
+    let users = match Box::pin(due_users(std::slice::from_ref(stack), until, location, deps)).await {
+        Ok(users) => warning_of_due_users(&users),
+        Err(error) => Some(format!("Ebb cannot tell which due stacks use what you keep: {}", error.message)),
+    };
+    Ok(html! {
+        (done)
+        @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) }
+        @if let Some(users) = users { (widget.message(Tone::Note, &users)) }
+    })
 }
 
 /// Renders the command with which a person can get a deleted stack back.

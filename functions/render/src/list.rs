@@ -16,7 +16,7 @@ use ebb_model::message::with_flags;
 use ebb_model::pull_request::{KEEP_LABEL, PullState};
 use ebb_model::text::count;
 use ebb_model::time::words::roughly;
-use ebb_model::{Instant, RunResult, text};
+use ebb_model::{Instant, RunResult, StackRef, text};
 
 use crate::actions::When;
 
@@ -188,6 +188,18 @@ pub fn warning_despite_keep(next: &Next, what: &str, when: When<'_>) -> Option<S
         "the keep expires before {}, when the sweep {sweep} starts to delete {what} as announced. To prevent that, keep the stack for longer",
         when(*at)
     )))
+}
+
+/// Returns the warning that names the due stacks which use a kept one, or `None` if there are no such `users`.
+pub fn warning_of_due_users(users: &[StackRef]) -> Option<String> {
+    let names = Vec::from_iter(users.iter().map(|user| text::display(&format!("{} in {}", user.stack, user.region))));
+    let (verb, them) = match users {
+        [] => return None,
+        [_] => ("uses", "it"),
+        _ => ("use", "them"),
+    };
+    let names = text::first(&names, 5, ", ");
+    Some(format!("your keep does not spare {names}, which {verb} what you keep. Ebb may delete {them} before the keep expires"))
 }
 
 /// Puts a forecast into words. `starts` stands before the time, such as `teardown starts`. Neither a notice nor the forecast has

@@ -24,7 +24,7 @@ use ebb_runtime::role_rights;
 use ebb_service::history::Reach;
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::{NO_BUCKET, Site, unless_hub};
-use ebb_service::{check, history, previews, schedule};
+use ebb_service::{check, history, list, previews, schedule};
 use ebb_store::bucket::{conformance, expiry};
 use serde_json::{Value, json};
 
@@ -77,6 +77,9 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
         }
         Question::Stacks { place, dates_for } => json!(stacks::all(&place, dates_for.as_deref(), deps).await?),
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
+        Question::DueUsers { place, kept, until } => {
+            json!(list::due_users(&kept, until, &Site::open(&place, deps).await?, deps).await?)
+        }
         Question::Keeps { place } => {
             json!(keeps::kept_stacks(&Site::open(&place, deps).await?, deps.services.clock.now()).await?)
         }

@@ -146,9 +146,61 @@ async fn a_keep_that_outlasts_the_notice_ends_the_announcement_of_its_whole_prev
     }
 }
 
-async fn keep(fixture: &Fixture, stack: &str, days: u64) {
+/// Stacks without numbers and tags, of which each imports from the one before it.
+fn chain(names: &[&str]) -> Fixture {
+    let fixture = Fixture::new();
+    for (n, name) in names.iter().enumerate() {
+        let imports = names[..n].last().map(|from| json!({"sourceStack": from, "sourceRegion": "us-east-1", "exportName": from}));
+        let state = json!({
+            "version": 11, "stackName": name, "region": "us-east-1", "resources": {}, "outputs": {*name: "x"}, "exportNames": [name],
+            "imports": Vec::from_iter(imports), "lastModified": T - days(1),
+        });
+        fixture.bucket.memory.raw_put(&format!("cdkd/{name}/us-east-1/state.json"), state.to_string());
+    }
+    fixture
+}
+
+async fn page_after_keep(fixture: &Fixture, stack: &str, days: u64) -> String {
     let action = json!({"action": "keep", "stack": stack, "region": "us-east-1"});
-    fixture.call(action, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await;
+    fixture.call(action, json!({"days": days.to_string(), "who": "Ana", "why": "demo"})).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_keep_names_the_users_that_are_deleted_before_it_expires() {
+    let plain = ["Preview-Data", "Preview-Api", "Preview-Web"];
+    let numbered = ["Preview-1-Data", "Preview-1-Api", "Preview-2-Web"];
+    for (names, kept, days, users) in [
+        (plain, 0, 7, &plain[1..]),
+        (plain, 1, 7, &plain[2..]),
+        (plain, 2, 7, &[]),
+        (plain, 0, 1, &[]),
+        (numbered, 0, 7, &numbered[2..]),
+    ] {
+        let fixture = chain(&names);
+        fixture.schedule([nightly(&by_age())]);
+        let page = page_after_keep(&fixture, names[kept], days).await;
+        let warning = page.split_once("keep does not spare").map_or("", |(_, rest)| rest);
+        assert_eq!(Vec::from_iter(names.into_iter().filter(|name| warning.contains(name))), users, "{page}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_keep_names_a_user_that_the_workflow_deletes_unless_it_is_of_the_same_pull_request() {
+    let names = ["Preview-1-Data", "Preview-1-Api", "Preview-2-Web"];
+    let (fixture, scope) = (chain(&names), "Preview-{number}-*");
+    let record = |number: u64, names: &[&str]| {
+        let stacks = Vec::from_iter(names.iter().map(|name| json!({"stack": name, "region": "us-east-1"})));
+        json!({"scope": scope, "number": number, "stacks": stacks, "state": {"is": "closed", "at": T}, "isLabelled": false, "seenAt": T})
+    };
+    let previews = [record(1, &names[..2]), record(2, &names[2..])];
+    let records = json!({"version": 1, "repository": {"id": 7, "name": "acme/shop"}, "nights": {scope: T}, "previews": previews});
+    fixture.bucket.memory.raw_put("ebb/previews/cdkd/7.json", records.to_string());
+    let page = page_after_keep(&fixture, names[0], 7).await;
+    assert!(page.contains("keep does not spare Preview-2-Web in us-east-1, which uses"), "{page}");
+}
+
+async fn keep(fixture: &Fixture, stack: &str, days: u64) {
+    page_after_keep(fixture, stack, days).await;
 }
 
 #[tokio::test(start_paused = true)]

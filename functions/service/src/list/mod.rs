@@ -3,6 +3,7 @@
 
 pub mod announced;
 pub mod calls;
+mod due_users;
 mod last_teardown;
 mod leftovers;
 mod notice;
@@ -14,6 +15,7 @@ mod today;
 use std::collections::{BTreeMap, BTreeSet};
 
 use announced::{announced, is_called_off};
+pub use due_users::due_users;
 use ebb_api::history::HistoryRun;
 use ebb_api::list::search::StackSearch;
 use ebb_api::list::{ListedStack, Next, OtherLock, Stacks, Standing};
