@@ -33,6 +33,6 @@ pub enum Gap {
     Hidden(String),
     /// Another try can help, as after a throttle.
     Passing(Reason),
-    /// The list is too long, or AWS answers with an error that Ebb does not know.
+    /// AWS answers with an error that Ebb does not know.
     Unfinished,
 }

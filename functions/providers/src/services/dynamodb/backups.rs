@@ -9,7 +9,6 @@ use ebb_model::Instant;
 use super::{describe, name};
 use crate::prelude::*;
 use crate::services::copies_of::{Counted, are_other_keys, recovery_points};
-use crate::services::listings::too_long;
 
 /// The table as it is now. Without an answer it is empty, and every backup counts.
 #[derive(Default)]
@@ -85,7 +84,7 @@ async fn list(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Vec<BackupS
             return Ok(backups);
         }
         if !cx.has_time() {
-            return Err(too_long());
+            return Err(ProviderError::refuse(Code::NotChecked, "AWS returns more pages of results than Ebb reads"));
         }
     }
 }

@@ -9,6 +9,12 @@ const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/11111111-1111-4111-811
 
 const BUCKETS: &str = "<ListAllMyBucketsResult><Buckets><Bucket><Name>saved</Name></Bucket></Buckets></ListAllMyBucketsResult>";
 
+const NO_BUCKETS: &str = "<ListAllMyBucketsResult><Buckets/></ListAllMyBucketsResult>";
+
+fn names(data: &EncryptedData) -> Vec<&str> {
+    data.found.iter().map(|found| found.name.as_str()).collect()
+}
+
 fn encryption() -> String {
     let default = format!("<SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>{KEY}</KMSMasterKeyID>");
     let rule = format!("<Rule><ApplyServerSideEncryptionByDefault>{default}</ApplyServerSideEncryptionByDefault></Rule>");
@@ -272,12 +278,18 @@ fn only_a_service_that_many_regions_lack_is_missing_after_any_error_of_the_resol
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_list_with_too_many_pages_is_unfinished_but_many_small_vaults_are_not() {
-    let vaults = vec![json!({"BackupVaultName": "daily", "NumberOfRecoveryPoints": 1}); 100];
-    for (token, gaps, calls) in [(None, vec![], 100), (Some("more"), vec![("Backup", Gap::Unfinished)], 50)] {
-        let script = Script::answers_nothing().answering("ListBackupVaults", json!({"BackupVaultList": vaults}));
-        let script = script.answering("ListRecoveryPointsByBackupVault", json!({"NextToken": token}));
-        assert_eq!(key(ID).encrypted(&script).await.gaps, gaps);
-        assert_eq!(script.operations().iter().filter(|name| *name == "ListRecoveryPointsByBackupVault").count(), calls);
+async fn a_list_is_read_to_its_end_however_many_empty_pages_it_has() {
+    let mut script = Script::answers_nothing();
+    for page in 0..200 {
+        script = script.json(&["DescribeParameters"], 200, json!({"Parameters": [], "NextToken": page.to_string()}));
     }
+    let last = json!({"Parameters": [{"Name": "last", "KeyId": KEY}]});
+    let mut script = script.json(&["DescribeParameters", r#""NextToken":"199""#], 200, last);
+    // The other lists are read at the same time, so they must not take the pages of this one.
+    for (operation, ..) in lists() {
+        script = script.answering(operation, "");
+    }
+    let script = script.answering("ListBuckets", NO_BUCKETS).answering("ListBackupVaults", "").answering("ListGrants", "");
+    let data = key(ID).encrypted(&script).await;
+    assert_eq!((names(&data), &data.gaps), (vec!["the parameter last"], &vec![]));
 }

@@ -54,7 +54,6 @@ pub(super) const LISTS: &[List] = &[
 async fn groups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_replication_groups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.replication_groups() {
             listing.items.push(ListedItem::new(one.replication_group_id(), one.kms_key_id()));
         }
@@ -67,7 +66,6 @@ async fn groups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.snapshots() {
             let snapshot = ListedItem::new(one.snapshot_name(), one.kms_key_id());
             let is_automatic = one.snapshot_source() == Some("automated");
@@ -86,7 +84,6 @@ async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn serverless_caches(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_caches().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.serverless_caches() {
             listing.items.push(ListedItem::new(one.serverless_cache_name(), one.kms_key_id()));
         }
@@ -98,7 +95,6 @@ async fn serverless_caches(listing: &mut ReadList, aws: &Clients) -> Result<()> 
 async fn serverless_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.elasticache().describe_serverless_cache_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.serverless_cache_snapshots() {
             let source = one.serverless_cache_configuration().and_then(|cache| cache.serverless_cache_name());
             let snapshot = ListedItem::new(one.serverless_cache_snapshot_name(), one.kms_key_id());
@@ -112,7 +108,6 @@ async fn serverless_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<(
 async fn memory_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.clusters() {
             listing.items.push(ListedItem::new(one.name(), one.kms_key_id()));
         }
@@ -124,7 +119,6 @@ async fn memory_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn memory_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.memorydb().describe_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.snapshots() {
             let source = one.cluster_configuration().and_then(|cluster| cluster.name());
             listing.items.push(ListedItem::new(one.name(), one.kms_key_id()).copy_of(source, one.source() == Some("automated")));

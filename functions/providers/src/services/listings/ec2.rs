@@ -28,7 +28,6 @@ pub(super) const LISTS: &[List] = &[
 async fn volumes(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_volumes().include_managed_resources(true).max_results(500).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.volumes().iter().filter(|one| !matches!(one.state(), Some(VolumeState::Deleted | VolumeState::Deleting)))
         {
             let instance = match one.attachments() {
@@ -46,7 +45,6 @@ async fn volumes(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.ec2().describe_snapshots().owner_ids("self").max_results(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.snapshots() {
             listing.items.push(ListedItem::new(one.snapshot_id(), one.kms_key_id()).copy_of(one.volume_id(), false));
         }

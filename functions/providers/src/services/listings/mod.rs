@@ -22,8 +22,9 @@ use futures::future::{BoxFuture, join_all};
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
-/// Ebb reads no more of one list, and for no longer. A page has from 50 items (ElastiCache) to 1,000 (EC2).
-const MOST_PAGES: usize = 50;
+/// How long one try may read a list, so that the check ends within the worker's minute. The number of pages has no limit, because
+/// it says little: SSM pages through all parameters, and returns an empty page for each 50 that its filter leaves out.
+/// <https://github.com/aws/aws-sdk-ruby/issues/2012>
 const LONGEST: Duration = Duration::from_secs(20);
 
 /// One item of a list.
@@ -77,20 +78,6 @@ pub(super) struct ReadList {
     pub(super) error: Option<ProviderError>,
     /// An item that Ebb may not read, for people. Its policy must not hide the others.
     pub(super) hidden: Option<String>,
-    pages: usize,
-}
-
-impl ReadList {
-    /// Counts a page that was read, and fails if there are more than `MOST_PAGES`.
-    fn count_page(&mut self) -> Result<()> {
-        self.pages += 1;
-        if self.pages > MOST_PAGES { Err(too_long()) } else { Ok(()) }
-    }
-}
-
-/// Returns the final error for a list with more pages than Ebb reads.
-pub(super) fn too_long() -> ProviderError {
-    ProviderError::refuse(Code::NotChecked, "AWS returns more pages of results than Ebb reads")
 }
 
 #[cfg(feature = "all-services")]

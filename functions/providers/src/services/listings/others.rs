@@ -94,7 +94,6 @@ pub(super) const LISTS: &[List] = &[
 async fn warehouses(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshift().describe_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.clusters() {
             listing.items.push(ListedItem::new(one.cluster_identifier(), one.kms_key_id()));
         }
@@ -106,7 +105,6 @@ async fn warehouses(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn namespaces(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_namespaces().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.namespaces() {
             listing.items.push(ListedItem::new(one.namespace_name(), one.kms_key_id()));
         }
@@ -118,7 +116,6 @@ async fn namespaces(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn namespace_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.redshiftserverless().list_snapshots().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.snapshots() {
             listing.items.push(ListedItem::new(one.snapshot_name(), one.kms_key_id()).copy_of(one.namespace_name(), false));
         }
@@ -130,7 +127,6 @@ async fn namespace_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()
 async fn graphs(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graphs().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.graphs() {
             listing.items.push(ListedItem::new(Some(one.id()), one.kms_key_identifier()));
         }
@@ -142,7 +138,6 @@ async fn graphs(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn graph_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.neptunegraph().list_graph_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.graph_snapshots() {
             listing.items.push(ListedItem::new(Some(one.id()), one.kms_key_identifier()).copy_of(one.source_graph_id(), false));
         }
@@ -154,7 +149,6 @@ async fn graph_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn elastic_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.clusters() {
             let answer = aws.docdbelastic().get_cluster().cluster_arn(one.cluster_arn()).send().await.ignore(GONE)?;
             let key = answer.and_then(|answer| answer.cluster).map(|cluster| cluster.kms_key_id);
@@ -168,7 +162,6 @@ async fn elastic_clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn elastic_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.docdbelastic().list_cluster_snapshots().snapshot_type("manual").into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.snapshots() {
             let answer = aws.docdbelastic().get_cluster_snapshot().snapshot_arn(one.snapshot_arn()).send().await.ignore(GONE)?;
             let key = answer.and_then(|answer| answer.snapshot).map(|snapshot| snapshot.kms_key_id);
@@ -184,7 +177,6 @@ async fn elastic_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> 
 async fn file_systems(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_file_systems().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.file_systems() {
             listing.items.push(ListedItem::new(one.file_system_id(), one.kms_key_id()));
         }
@@ -197,7 +189,6 @@ async fn file_systems(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.fsx().describe_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.backups() {
             let source = one
                 .file_system()
@@ -214,7 +205,6 @@ async fn file_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn recovery_points(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.backup().list_backup_vaults().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.backup_vault_list().iter().filter(|one| one.number_of_recovery_points() > 0) {
             points_in(one.backup_vault_name().unwrap_or_default(), listing, aws).await?;
         }
@@ -237,10 +227,6 @@ async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result
             }
             Err(error) => return Err(error),
         };
-        // An account can have more small vaults than a list may have pages.
-        if page.next_token().is_some() {
-            listing.count_page()?;
-        }
         for one in page.recovery_points().iter().filter(|one| one.status() != Some(&RecoveryPointStatus::Deleting)) {
             let part_of = Some(Identity { resource_type: "AWS::Backup::BackupVault".into(), physical_id: vault.into() });
             listing.items.push(ListedItem { part_of, ..ListedItem::new(one.recovery_point_arn(), one.encryption_key_arn()) });
@@ -255,7 +241,6 @@ async fn warehouse_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()
     for cluster_exists in [None, Some(false)] {
         let mut pages = aws.redshift().describe_cluster_snapshots().set_cluster_exists(cluster_exists).into_paginator().send();
         while let Some(page) = pages.try_next().await? {
-            listing.count_page()?;
             for one in page.snapshots() {
                 // Nothing in this region stands for a cluster whose snapshots are copied here.
                 let is_automatic = one.snapshot_type() == Some("automated") && one.source_region().is_none();

@@ -57,7 +57,6 @@ pub(super) const LISTS: &[List] = &[
 async fn instances(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_instances().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.db_instances().iter().filter(|one| one.db_cluster_identifier().is_none_or(str::is_empty)) {
             listing.items.push(ListedItem::new(one.db_instance_identifier(), one.kms_key_id()));
         }
@@ -69,7 +68,6 @@ async fn instances(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_clusters().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.db_clusters() {
             listing.items.push(ListedItem::new(one.db_cluster_identifier(), one.kms_key_id()));
         }
@@ -81,7 +79,6 @@ async fn clusters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.db_snapshots() {
             let copy = ListedItem::new(one.db_snapshot_identifier(), one.kms_key_id()).with_source_id(one.dbi_resource_id());
             listing.items.push(copy.copy_of(one.db_instance_identifier(), one.snapshot_type() == Some("automated")));
@@ -94,7 +91,6 @@ async fn snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn cluster_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_cluster_snapshots().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.db_cluster_snapshots() {
             let copy = ListedItem::new(one.db_cluster_snapshot_identifier(), one.kms_key_id())
                 .with_source_id(one.db_cluster_resource_id());
@@ -108,7 +104,6 @@ async fn cluster_snapshots(listing: &mut ReadList, aws: &Clients) -> Result<()> 
 async fn backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_instance_automated_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await.ignore(&["DBInstanceAutomatedBackupNotFound"])?.flatten() {
-        listing.count_page()?;
         for one in page.db_instance_automated_backups() {
             let copy = ListedItem::new(one.dbi_resource_id(), one.kms_key_id()).with_source_id(one.dbi_resource_id());
             listing.items.push(copy.copy_of(one.db_instance_identifier(), has_its_database(one.status())));
@@ -121,7 +116,6 @@ async fn backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 async fn cluster_backups(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.rds().describe_db_cluster_automated_backups().into_paginator().send();
     while let Some(page) = pages.try_next().await.ignore(&["DBClusterAutomatedBackupNotFoundFault"])?.flatten() {
-        listing.count_page()?;
         for one in page.db_cluster_automated_backups() {
             let copy =
                 ListedItem::new(one.db_cluster_resource_id(), one.kms_key_id()).with_source_id(one.db_cluster_resource_id());

@@ -48,7 +48,6 @@ pub(super) const LISTS: &[List] = &[
 async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.dynamodb().list_tables().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         let reads = Vec::from_iter(page.table_names().iter().map(|name| table(name, aws)));
         let answers: Vec<Result<Option<ListedItem>>> = stream::iter(reads).buffered(TABLES_AT_ONCE).collect().await;
         for (name, answer) in page.table_names().iter().zip(answers) {
@@ -76,7 +75,6 @@ async fn table(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
 async fn buckets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.s3().list_buckets().bucket_region(aws.region()).max_buckets(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         let names = Vec::from_iter(page.buckets().iter().filter_map(|bucket| bucket.name()));
         let reads = Vec::from_iter(names.iter().map(|name| bucket(name, aws)));
         let answers: Vec<Result<Option<ListedItem>>> = stream::iter(reads).buffered(BUCKETS_AT_ONCE).collect().await;
@@ -108,7 +106,6 @@ async fn bucket(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
 async fn secrets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.secrets().list_secrets().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.secret_list().iter().filter(|one| one.deleted_date().is_none() && one.owning_service().is_none()) {
             listing.items.push(ListedItem::new(one.arn(), one.kms_key_id()));
         }
@@ -122,7 +119,6 @@ async fn parameters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let encrypted = encrypted.map_err(|_| ProviderError::invalid_response("the filter for parameters is incomplete"))?;
     let mut pages = aws.ssm().describe_parameters().parameter_filters(encrypted).max_results(50).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        listing.count_page()?;
         for one in page.parameters() {
             listing.items.push(ListedItem::new(one.name(), one.key_id()));
         }
