@@ -31,7 +31,10 @@ pub(crate) async fn add(
         }
         Err(error) => {
             let gap = if error.is_final() { Gap::Unfinished } else { Gap::Passing(error.reason) };
-            EncryptedData { gaps: vec![("a service that names it by an alias", gap)], ..EncryptedData::default() }
+            EncryptedData {
+                gaps: vec![("a service that names it by an alias or has a grant for it", gap)],
+                ..EncryptedData::default()
+            }
         }
     };
     if data == EncryptedData::default() {

@@ -1,5 +1,5 @@
-//! A KMS key is judged by what it encrypts. Its check lists the databases, volumes, snapshots and backups that report it. The key
-//! stays for each of them that this run does not delete.
+//! A KMS key is judged by what it encrypts. Its check lists the databases, volumes, snapshots and backups that report it, and the
+//! resources for which services have grants. The key stays for each of them that this run does not delete, however long that takes.
 //!
 //! For example, a stack has a key, a database and an instance. The lists show the database, the instance's root volume, and a
 //! snapshot that someone has copied. The first two end with resources of the run, so the key would only wait for their deletes.
@@ -9,10 +9,10 @@
 //! try. The key then stays. If the account cannot use a service at all, the key stays only if the stack, its leftovers or a mark
 //! name data of that service.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_model::provider::blockers::{Course, Recorded};
-use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Evidence, Gap};
 use ebb_model::text;
 
 use crate::stored::list::List;
@@ -35,13 +35,13 @@ pub struct Knowledge<'a> {
 /// Decides from the `data` that a key encrypts whether the key stays, or for which deletes of this run it has to wait.
 pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     let mut verdict = KeyUse::default();
-    let mut lasting = BTreeSet::new();
+    let mut lasting: BTreeMap<Evidence, BTreeSet<String>> = BTreeMap::new();
     let going: Vec<Option<Recorded>> = known.record.resources.values().map(if_going).collect();
     for found in data.found.iter().filter(|found| !known.assumed.iter().any(|other| ends_with(found, other))) {
         match going.iter().position(|own| own.as_ref().is_some_and(|own| ends_with(found, own))) {
             Some(position) if verdict.after.len() < MOST_AWAITED => _ = verdict.after.insert(position),
             _ => {
-                lasting.insert(text::brief(&found.name, 140));
+                lasting.entry(found.evidence).or_default().insert(text::brief(&found.name, 140));
                 verdict.data_in.insert(found.service.to_owned());
             }
         }
@@ -51,8 +51,8 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     // A list that Ebb has not read may report the key by an alias. Without that alias, a later run would not find such data.
     let has_unread_list = data.gaps.iter().any(|(service, gap)| *gap != Gap::Withheld || known.names_data_of(service));
     let needs_aliases = data.has_alias || has_unread_list;
-    if !lasting.is_empty() {
-        let why = format!("encrypts {}", text::first(&Vec::from_iter(lasting), 2, ", "));
+    if let Some((evidence, names)) = lasting.pop_first() {
+        let why = why_it_stays(evidence, &text::first(&Vec::from_iter(names), 2, ", "));
         return KeyUse { why: Some(why), data_in: verdict.data_in, needs_aliases, unanswered, ..KeyUse::default() };
     }
     for (service, gap) in &data.gaps {
@@ -74,6 +74,18 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
         return KeyUse { why: Some(why), needs_aliases, unanswered, ..KeyUse::default() };
     }
     KeyUse { needs_aliases, ..verdict }
+}
+
+/// Says for which resources the key stays. Where Ebb cannot see the data itself, it also says what frees the key.
+fn why_it_stays(evidence: Evidence, names: &str) -> String {
+    match evidence {
+        Evidence::Listed => format!("encrypts {names}"),
+        Evidence::Grant => format!("has a grant for {names}. A later run can delete the key once that is gone"),
+        Evidence::NewerHiddenBucket => format!(
+            "may encrypt {names}, which Ebb may not read. Let its role call s3:GetEncryptionConfiguration there, so that a later \
+             run can tell"
+        ),
+    }
 }
 
 /// Returns the type and the ID of a resource if the run is going to delete it. Its check can still be in flight.

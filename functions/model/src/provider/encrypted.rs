@@ -1,4 +1,4 @@
-//! What AWS's lists say that a KMS key encrypts.
+//! What AWS's lists and the key's grants say that a KMS key encrypts.
 
 use super::blockers::Identity;
 use crate::Reason;
@@ -12,15 +12,27 @@ pub struct EncryptedData {
     pub gaps: Vec<(&'static str, Gap)>,
 }
 
-/// A database, a volume, a snapshot or a backup.
+/// Something that needs the key, or may need it, such as a database, a snapshot or a function.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Encrypted {
-    /// As [`ebb_catalog::copies::service_of`] names it.
+    /// The service whose answer shows it, as [`ebb_catalog::copies::service_of`] names it. For a grant, that is KMS.
     pub service: &'static str,
     /// For people: `the DB snapshot before-upgrade`.
     pub name: String,
     /// It is gone after the delete of any of these: itself, or for example the Auto Scaling group of a root volume's instance.
     pub deleted_with: Vec<Identity>,
+    pub evidence: Evidence,
+}
+
+/// How Ebb knows that something needs the key. The most certain comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Evidence {
+    /// Its own service reports the key.
+    Listed,
+    /// The key has a grant for it.
+    Grant,
+    /// It is a bucket that Ebb may not read, and that was created after the key.
+    NewerHiddenBucket,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -29,7 +41,7 @@ pub enum Gap {
     Withheld,
     /// Ebb's role may not read the list.
     Denied,
-    /// It may not read this item of the list, such as `the table orders`, whose own policy can deny that.
+    /// It may not read this item of the list, such as `the backup vault daily`, whose own policy can deny that.
     Hidden(String),
     /// Another try can help, as after a throttle.
     Passing(Reason),

@@ -1,5 +1,9 @@
 //! Reads what a KMS key encrypts. KMS does not know that, so Ebb compares the key that each item of the [`listings`] reports. The name
-//! and the origin of the data do not matter: a copy of a copy of a snapshot reports its key like any other.
+//! and the origin of the data do not matter: a copy of a copy of a snapshot reports its key like any other. The key's [`grants`]
+//! stand for what the lists do not show, such as a file system of EFS.
+
+mod claims;
+pub(super) mod grants;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,10 +13,13 @@ use ebb_catalog::Match;
 use ebb_model::cdkd::kms::without_arn;
 use ebb_model::provider::blockers::Identity;
 use ebb_model::provider::denial::is_by_service_control_policy;
-use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Evidence, Gap};
+use futures::future::join;
 
+use self::claims::Claim;
+use self::grants::ServiceGrant;
 use super::listings;
-use super::listings::{List, ListedItem, ReadList};
+use super::listings::{Hidden, List, ListedItem, ReadList};
 use crate::blockers::shared_reads::Batch;
 use crate::classify::{is_throttle, matches};
 use crate::prelude::*;
@@ -38,36 +45,114 @@ const NOT_OFFERED: &[Match] = &[
     "~API operation is currently unavailable",
     "~Access Denied to API Version",
 ];
+/// Stands for the service in a gap about the key's grants.
+const GRANTED: &str = "a service with a grant for it";
 
-/// Lists the data in the region that reports this key by its ID or an alias, and the services whose lists are incomplete.
+type Lists = [(&'static List, Arc<ReadList>)];
+
+/// Returns what needs this key or may need it, and the services whose answers are incomplete.
 pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
-    let mut names = BTreeSet::from([without_arn(unmasked_id(key)?).to_owned()]);
-    let lists = listings::read(|_| true, cx).await?;
-    let has_alias = lists.iter().any(|(_, listing)| listing.items.iter().any(reports_an_alias));
-    if has_alias {
-        let aliases = cx.aws.kms().list_aliases().key_id(&key.physical_id).into_paginator().items().send().try_collect().await?;
-        names.extend(aliases.into_iter().filter_map(|alias| alias.alias_name));
-    }
-    let mut data = EncryptedData::default();
-    for (list, listing) in &lists {
+    let id = without_arn(unmasked_id(key)?);
+    let (lists, grants) = join(listings::read(|_| true, cx), grants::read(key, cx)).await;
+    let lists = lists?;
+    let mut data = EncryptedData { gaps: gaps_of(&lists), ..EncryptedData::default() };
+    let grants = grants.unwrap_or_else(|error| {
+        data.gaps.push((GRANTED, gap_about_key(&error, "the key's grants")));
+        Vec::new()
+    });
+    let names = names_of(id, key, &lists, cx).await?;
+    let mut claims = Vec::new();
+    for (list, stored) in items(&lists) {
         // The source of an automatic copy is in a list itself, and stands for it.
-        for stored in listing.items.iter().filter(|stored| !stored.is_automatic) {
-            if stored.key.as_deref().is_some_and(|key| names.contains(without_arn(key))) {
-                data.found.push(encrypted(list, stored));
-                data.has_alias |= reports_an_alias(stored);
-            }
+        if !stored.is_automatic && stored.key.as_deref().is_some_and(|key| names.contains(without_arn(key))) {
+            let to_confirm = stored.confirm_as.map(|resource_type| identity(resource_type, &stored.id));
+            claims.push(Claim { data: encrypted(list, stored, Evidence::Listed), to_confirm });
+            data.has_alias |= reports_an_alias(stored);
         }
-        data.gaps.extend(listing.hidden.clone().map(|item| (list.service, Gap::Hidden(item))));
-        if let Some(error) = &listing.error {
-            // A service that has listed something exists.
-            let is_missing = listing.items.is_empty() && is_missing(list.service, error) || is_forbidden(list.service, &lists);
-            data.gaps.push((list.service, if is_missing { Gap::Withheld } else { gap(error) }));
+    }
+    for grant in grants.iter().filter(|grant| !is_answered_by_lists(grant, &lists, &data.gaps)) {
+        let claim = grant.claim(cx).await?;
+        if !claims.contains(&claim) {
+            claims.push(claim);
         }
+    }
+    claims::add_confirmed(claims, &mut data, key, cx).await;
+    if let Err(error) = add_hidden(&lists, &grants, &mut data, key, cx).await {
+        data.gaps.push(("S3", gap_about_key(&error, "the key's creation date")));
     }
     if let Err(error) = add_makers(&mut data.found, cx).await {
         data.gaps.push(("EC2", gap(&error)));
     }
     Ok(data)
+}
+
+/// Returns each item of the `lists`, with its list.
+fn items(lists: &Lists) -> Vec<(&'static List, &ListedItem)> {
+    lists.iter().flat_map(|(list, listing)| listing.items.iter().map(|item| (*list, item))).collect()
+}
+
+/// Returns the names by which a list can report the key: its `id`, and its aliases if any item reports an alias.
+async fn names_of(id: &str, key: &Resource, lists: &Lists, cx: &Cx<'_>) -> Result<BTreeSet<String>> {
+    let mut names = BTreeSet::from([id.to_owned()]);
+    if items(lists).iter().any(|(_, stored)| reports_an_alias(stored)) {
+        let aliases = cx.aws.kms().list_aliases().key_id(&key.physical_id).into_paginator().items().send().try_collect().await?;
+        names.extend(aliases.into_iter().filter_map(|alias| alias.alias_name));
+    }
+    Ok(names)
+}
+
+/// Returns why each incomplete list is so, with its service.
+fn gaps_of(lists: &Lists) -> Vec<(&'static str, Gap)> {
+    let mut gaps = Vec::new();
+    for (list, listing) in lists {
+        gaps.extend(listing.denied_item.clone().map(|item| (list.service, Gap::Hidden(item))));
+        if let Some(error) = &listing.error {
+            // A service that has listed something exists.
+            let is_missing = listing.items.is_empty() && is_missing(list.service, error) || is_forbidden(list.service, lists);
+            gaps.push((list.service, if is_missing { Gap::Withheld } else { gap(error) }));
+        }
+    }
+    gaps
+}
+
+/// Says whether the lists of the grant's service show all that it can be for. They know better than the grant, which can outlive
+/// its resource. Any other gap than a withheld list retains the key by itself.
+fn is_answered_by_lists(grant: &ServiceGrant, lists: &Lists, gaps: &[(&str, Gap)]) -> bool {
+    let is_listed = lists.iter().any(|(list, _)| grant.is_of(list.service));
+    let is_withheld = gaps.iter().any(|(service, gap)| grant.is_of(service) && *gap == Gap::Withheld);
+    grant.is_for_this_account() && is_listed && !is_withheld
+}
+
+/// Adds the tables and buckets that keep Ebb out and can have this key: a table with a grant, and a bucket that is newer than the
+/// key. If each of them counted, one such store would retain every key of its region for good.
+async fn add_hidden(lists: &Lists, grants: &[ServiceGrant], data: &mut EncryptedData, key: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let mut buckets = Vec::new();
+    for (list, stored) in items(lists) {
+        match stored.hidden {
+            Some(Hidden::Table) if grants.iter().any(|grant| grant.is_for(list.types, &stored.id)) => {
+                data.found.push(encrypted(list, stored, Evidence::Grant));
+            }
+            Some(Hidden::Bucket { created_at }) => {
+                buckets.push((created_at, encrypted(list, stored, Evidence::NewerHiddenBucket)));
+            }
+            Some(Hidden::Table) | None => {}
+        }
+    }
+    if buckets.is_empty() {
+        return Ok(());
+    }
+    let described = cx.aws.kms().describe_key().key_id(&key.physical_id).send().await?;
+    let key_created_at = described.key_metadata().and_then(|key| key.creation_date()).and_then(instant);
+    for (created_at, bucket) in buckets {
+        // S3 gives whole seconds.
+        let is_older = created_at.zip(key_created_at).is_some_and(|(bucket, key)| bucket.as_secs() < key.as_secs());
+        if !is_older {
+            data.found.push(bucket);
+            // The bucket may name the key by an alias.
+            data.has_alias = true;
+        }
+    }
+    Ok(())
 }
 
 /// Says whether the item names its key by an alias that is not one of AWS's own.
@@ -82,10 +167,10 @@ fn identity(resource_type: &str, physical_id: &str) -> Identity {
 }
 
 /// Describes a listed item as encrypted data, with the resources whose delete also deletes it.
-fn encrypted(list: &List, stored: &ListedItem) -> Encrypted {
+fn encrypted(list: &List, stored: &ListedItem, evidence: Evidence) -> Encrypted {
     let itself = list.types.iter().map(|name| identity(name, &stored.id));
     let deleted_with = itself.chain(stored.part_of.clone()).collect();
-    Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with }
+    Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with, evidence }
 }
 
 /// Says whether the error of a list shows that the region lacks the service. For `OFTEN_MISSING`, most client errors count.
@@ -102,7 +187,7 @@ fn is_missing(service: &str, error: &ProviderError) -> bool {
 }
 
 /// Whether a service control policy denies every list of the service. One that denies only some leaves it in use.
-fn is_forbidden(service: &str, lists: &[(&List, Arc<ReadList>)]) -> bool {
+fn is_forbidden(service: &str, lists: &Lists) -> bool {
     let is_by_organization = |listing: &ReadList| match &listing.error {
         Some(ProviderError::Call(call)) => is_by_service_control_policy(&call.message),
         _ => false,
@@ -123,6 +208,14 @@ fn gap(error: &ProviderError) -> Gap {
         Gap::Unfinished
     } else {
         Gap::Passing(error.reason)
+    }
+}
+
+/// Says why Ebb could not read `what` of the key itself. The key's own policy can deny that, and KMS is never missing.
+fn gap_about_key(error: &ProviderError, what: &str) -> Gap {
+    match gap(error) {
+        Gap::Denied | Gap::Withheld => Gap::Hidden(what.to_owned()),
+        gap => gap,
     }
 }
 

@@ -3,6 +3,7 @@
 
 use aws_sdk_kms::types::KeyState;
 
+use super::encrypted_by::grants::{iam_type, names_a_resource};
 use crate::blockers;
 use crate::blockers::holders::{class_of_existing, holder};
 use crate::prelude::*;
@@ -46,17 +47,15 @@ pub(crate) async fn grants<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
     grantees(r, cx).await
 }
 
-/// The roles and users that may use the key by a grant: the stack does not record what they encrypted. AWS services retire
-/// their own grants, some of them only days later, so these block nothing.
+/// The roles and users that may use the key by a grant: the stack does not record what they encrypted. The grant of a service,
+/// or one for a single resource, blocks nothing here: the key's check has asked whether that resource outlives the run.
 async fn grantees<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let grants = cx.aws.kms().list_grants().key_id(&r.physical_id).into_paginator().items().send().try_collect().await?;
     let mut found = Vec::new();
-    for grant in &grants {
+    for grant in grants.iter().filter(|grant| !names_a_resource(grant)) {
         let grantee = grant.grantee_principal().unwrap_or_default();
-        let is_of_iam = grantee.contains(":iam::") && !grantee.contains("/aws-service-role/");
-        let kinds = [(":role/", "AWS::IAM::Role"), (":user/", "AWS::IAM::User")];
-        let Some((_, resource_type)) = kinds.into_iter().find(|(kind, _)| is_of_iam && grantee.contains(kind)) else { continue };
-        // A service that makes a grant for a role, as Lambda does, limits it to one resource and retires it with that.
+        let Some(resource_type) = iam_type(grantee) else { continue };
+        // A service that makes a grant for a role limits it to one resource, and retires it with that.
         let may_be_retired = grant.retiring_principal().is_some() || grant.constraints().is_some();
         let class = class_of_existing(resource_type, grantee, may_be_retired, cx);
         found.push(holder(format!("the grant for {grantee}"), class, cx).await?);
@@ -188,6 +187,15 @@ mod tests {
         bench.pass(300);
         let error = bench.next(grants(&[role])).await.unwrap_err();
         assert!(error.reason == Code::HasGrants && error.message.contains(role), "{error}");
+    }
+
+    #[tokio::test]
+    async fn the_grant_of_a_function_does_not_stop_the_delete_that_the_check_has_allowed() {
+        let context = json!({"aws:lambda:FunctionArn": "arn:aws:lambda:us-east-1:123456789012:function:api"});
+        let role = "arn:aws:iam::123456789012:role/api";
+        let grant = json!({"GranteePrincipal": role, "Constraints": {"EncryptionContextEquals": context}});
+        let script = Script::new().json(&["ListGrants"], 200, json!({"Grants": [grant]}));
+        assert_eq!(key_answers(&script.json(&["ScheduleKeyDeletion"], 200, json!({}))).await, Ok(Progress::DELETED));
     }
 
     #[tokio::test]

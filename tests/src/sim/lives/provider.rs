@@ -6,7 +6,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ebb_model::cdkd::state::Proof;
 use ebb_model::provider::blockers::Identity;
-use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Evidence, Gap};
 use ebb_model::provider::standing::Standing;
 use ebb_model::{
     CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
@@ -147,7 +147,12 @@ impl Provider for AccountProvider {
         for (id, thing) in &self.account().contents().things {
             if id.resource_type.contains("::RDS::") && thing.key.as_ref().is_some_and(|own| own.physical_id == key.physical_id) {
                 let itself = Identity { resource_type: id.resource_type.clone(), physical_id: id.physical_id.clone() };
-                data.found.push(Encrypted { service: "RDS", name: format!("{id:?}"), deleted_with: vec![itself] });
+                data.found.push(Encrypted {
+                    service: "RDS",
+                    name: format!("{id:?}"),
+                    deleted_with: vec![itself],
+                    evidence: Evidence::Listed,
+                });
             }
         }
         Ok(data)

@@ -1,7 +1,7 @@
 //! What becomes of a key whose check has found data that the run deletes.
 
 use ebb_model::provider::blockers::Identity;
-use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_model::provider::encrypted::{Encrypted, EncryptedData, Evidence, Gap};
 use ebb_model::{Code, Reason};
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ fn with_answer(mut bench: Bench, resource_type: &'static str) -> Bench {
     let itself = Identity { resource_type: resource_type.into(), physical_id: "data".into() };
     let service = ebb_catalog::copies::service_of(resource_type).unwrap();
     let data = EncryptedData {
-        found: vec![Encrypted { service, name: "data".into(), deleted_with: vec![itself] }],
+        found: vec![Encrypted { service, name: "data".into(), deleted_with: vec![itself], evidence: Evidence::Listed }],
         ..EncryptedData::default()
     };
     let found = judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() });
@@ -75,7 +75,7 @@ fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_o
 #[test]
 fn an_alias_stays_with_its_key_only_if_data_reports_it_or_may_do_so() {
     const ID: &str = "11111111-1111-4111-8111-111111111111";
-    let snapshot = Encrypted { service: "RDS", name: "saved".into(), deleted_with: Vec::new() };
+    let snapshot = Encrypted { service: "RDS", name: "saved".into(), deleted_with: Vec::new(), evidence: Evidence::Listed };
     let with_snapshot = EncryptedData { found: vec![snapshot], ..EncryptedData::default() };
     let throttle = Gap::Passing(Reason::aws("Throttling"));
     for (data, alias_stays) in [
@@ -102,5 +102,21 @@ fn a_key_stays_for_a_denied_list_but_not_for_a_service_that_the_account_lacks() 
     for (gap, stays) in [(Gap::Denied, true), (Gap::Withheld, false)] {
         let data = EncryptedData { gaps: vec![("RDS", gap)], ..EncryptedData::default() };
         assert_eq!(judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() }).why.is_some(), stays);
+    }
+}
+
+#[test]
+fn a_key_that_stays_names_its_most_certain_dependent_and_what_frees_it() {
+    let bench = Bench::with(json!([["Key", "AWS::KMS::Key", "key-1"]]), json!({}));
+    let mut data = EncryptedData::default();
+    for (evidence, name, expected) in [
+        (Evidence::NewerHiddenBucket, "the bucket b", "the bucket b, which Ebb may not read. Let its role call s3:GetEncryption"),
+        (Evidence::Grant, "the function f", "has a grant for the function f. A later run can delete the key once that is gone"),
+        (Evidence::Listed, "the table t", "encrypts the table t"),
+    ] {
+        data.found.push(Encrypted { service: "KMS", name: name.into(), deleted_with: Vec::new(), evidence });
+        let found = judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() });
+        // A missing answer would warn, and fail the job of a preview.
+        assert!(!found.is_unanswered() && found.why.as_ref().is_some_and(|why| why.contains(expected)), "{found:?}");
     }
 }

@@ -1,5 +1,7 @@
 //! The members of the answers are those of the services' API references.
 
+mod grants;
+
 use super::*;
 use crate::testing::{Bench, Script};
 use crate::with_shared_reads;
@@ -131,7 +133,7 @@ async fn each_list_shows_data_by_its_key_alone_and_the_keys_of_a_run_share_it() 
             }
             let calls = script.seen().len();
             assert_eq!(key("22222222-2222-4222-8222-222222222222").encrypted(&script).await, EncryptedData::default());
-            assert_eq!(script.seen().len(), calls);
+            assert_eq!(script.operations()[calls..], ["ListGrants"]);
         };
         with_shared_reads(Box::pin(checks)).await;
     }
@@ -219,29 +221,53 @@ async fn a_denial_is_no_answer_unless_the_organization_forbids_the_whole_service
 }
 
 #[tokio::test]
-async fn a_denial_for_one_table_or_vault_does_not_say_that_the_service_is_unused() {
+async fn a_denial_for_one_vault_does_not_say_that_the_service_is_unused() {
     let message = "User: x is not authorized to perform: y with an explicit deny in a service control policy";
     let vaults = json!({"BackupVaultList": [{"BackupVaultName": "locked", "NumberOfRecoveryPoints": 1}]});
-    for (list, answer, read, gap) in [
-        ("ListTables", json!({"TableNames": ["locked"]}), "DescribeTable", ("DynamoDB", "the table locked")),
-        ("ListBackupVaults", vaults, "ListRecoveryPointsByBackupVault", ("Backup", "the backup vault locked")),
-    ] {
-        let script = Script::answers_nothing().answering(list, answer).refusing(read, 400, "AccessDeniedException", message);
-        assert_eq!(key(ID).encrypted(&script).await.gaps, [(gap.0, Gap::Hidden(gap.1.to_owned()))]);
-    }
+    let script = Script::answers_nothing().answering("ListBackupVaults", vaults);
+    let script = script.refusing("ListRecoveryPointsByBackupVault", 400, "AccessDeniedException", message);
+    assert_eq!(key(ID).encrypted(&script).await.gaps, [("Backup", Gap::Hidden("the backup vault locked".to_owned()))]);
 }
 
 /// The words are those of <https://docs.aws.amazon.com/AmazonS3/latest/userguide/troubleshoot-403-errors.html>
 #[tokio::test]
-async fn a_denial_for_a_bucket_is_a_gap_unless_its_own_policy_shuts_ebb_out() {
-    for (status, code, message, gaps) in [
-        (403, "AccessDenied", "because no identity-based policy allows the s3:GetEncryptionConfiguration action", 1),
-        (403, "AccessDenied", "with an explicit deny in a resource-based policy", 0),
-        (404, "NoSuchBucket", "The specified bucket does not exist", 0),
+async fn a_bucket_that_keeps_ebb_out_counts_unless_it_is_older_than_the_key() {
+    const OWN_POLICY: &str = "with an explicit deny in a resource-based policy";
+    // The key was created at 2026-01-01T00:00:00.5Z.
+    let described = json!({"KeyMetadata": {"KeyId": ID, "CreationDate": 1_767_225_600.5}});
+    let (older, same_second, newer) = (Some("2025-12-31T23:59:59Z"), Some("2026-01-01T00:00:00Z"), Some("2026-02-01T00:00:00Z"));
+    for (date, code, message, found, gaps) in [
+        (older, "AccessDenied", OWN_POLICY, 0, 0),
+        (older, "AccessDenied", "with an explicit deny in a service control policy", 0, 0),
+        (same_second, "AccessDenied", OWN_POLICY, 1, 0),
+        (newer, "AccessDenied", OWN_POLICY, 1, 0),
+        (newer, "AccessDenied", "Access Denied", 1, 0),
+        (None, "AccessDenied", OWN_POLICY, 1, 0),
+        (older, "AccessDenied", "because no identity-based policy allows the s3:GetEncryptionConfiguration action", 0, 1),
+        (newer, "NoSuchBucket", "The specified bucket does not exist", 0, 0),
     ] {
-        let script = Script::answers_nothing().answering("ListBuckets", BUCKETS);
-        let data = key(ID).encrypted(&script.refusing("GetBucketEncryption", status, code, message)).await;
-        assert_eq!(data.gaps.len(), gaps, "{data:?}");
+        let dated = date.map(|date| format!("<CreationDate>{date}</CreationDate>")).unwrap_or_default();
+        let script = Script::answers_nothing().answering("ListBuckets", BUCKETS.replace("<Name>", &format!("{dated}<Name>")));
+        let script = script.answering("DescribeKey", &described).refusing("GetBucketEncryption", 403, code, message);
+        let data = key(ID).encrypted(&script).await;
+        assert_eq!((data.found.len(), data.has_alias, data.gaps.len()), (found, found > 0, gaps), "{date:?} {message}");
+    }
+}
+
+#[tokio::test]
+async fn an_entry_of_a_lagging_list_counts_unless_aws_says_that_it_is_gone() {
+    let secrets = Script::answers_nothing().answering("ListSecrets", json!({"SecretList": [{"ARN": "saved", "KmsKeyId": KEY}]}));
+    let parameters = json!({"Parameters": [{"Name": "saved", "KeyId": KEY}]});
+    let parameters = Script::answers_nothing().answering("DescribeParameters", parameters);
+    for (script, found, gaps) in [
+        (secrets.clone().refusing("DescribeSecret", 400, "ResourceNotFoundException", "no"), 0, 0),
+        (secrets.clone().answering("DescribeSecret", json!({"DeletedDate": 1_765_000_000})), 0, 0),
+        (secrets.clone().refusing("DescribeSecret", 400, "AccessDeniedException", "no"), 1, 0),
+        (secrets.refusing("DescribeSecret", 400, "ThrottlingException", "no"), 0, 1),
+        (parameters.refusing("ListTagsForResource", 400, "InvalidResourceId", "no"), 0, 0),
+    ] {
+        let data = key(ID).encrypted(&script).await;
+        assert_eq!((data.found.len(), data.gaps.len()), (found, gaps), "{data:?}");
     }
 }
 

@@ -16,6 +16,7 @@ cfg_select! {
 
 use std::sync::Arc;
 
+use ebb_model::Instant;
 use ebb_model::provider::blockers::Identity;
 use futures::future::{BoxFuture, join_all};
 
@@ -41,11 +42,32 @@ pub(super) struct ListedItem {
     pub(super) is_automatic: bool,
     /// What AWS deletes it with: the instance of a root volume, or the vault of a recovery point.
     pub(super) part_of: Option<Identity>,
+    /// If its list still shows deleted items for a while: the type under which Ebb asks for the item itself.
+    pub(super) confirm_as: Option<&'static str>,
+    /// Set if Ebb may not read its key.
+    pub(super) hidden: Option<Hidden>,
+}
+
+/// An item that keeps Ebb out, with what else shows which keys it can have.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Hidden {
+    /// DynamoDB has a grant on the key of each table, and that grant names the table.
+    Table,
+    /// S3 makes no grants, so only the date helps. S3 moves that date forward when some settings change, which retains more keys.
+    Bucket { created_at: Option<Instant> },
 }
 
 impl ListedItem {
     fn new(id: Option<&str>, key: Option<&str>) -> ListedItem {
         ListedItem { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..ListedItem::default() }
+    }
+
+    fn hidden(id: &str, hidden: Hidden) -> ListedItem {
+        ListedItem { hidden: Some(hidden), ..ListedItem::new(Some(id), None) }
+    }
+
+    fn with_confirm_as(self, resource_type: &'static str) -> ListedItem {
+        ListedItem { confirm_as: Some(resource_type), ..self }
     }
 
     /// Marks the item as a copy of `source`. With `is_automatic`, AWS deletes it with that source.
@@ -76,8 +98,8 @@ pub(super) struct ReadList {
     pub(super) items: Vec<ListedItem>,
     /// Why there may be more.
     pub(super) error: Option<ProviderError>,
-    /// An item that Ebb may not read, for people. Its policy must not hide the others.
-    pub(super) hidden: Option<String>,
+    /// An item that Ebb may not read and that can have any key, for people. Its denial must not hide the others.
+    pub(super) denied_item: Option<String>,
 }
 
 #[cfg(feature = "all-services")]

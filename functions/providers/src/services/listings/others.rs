@@ -213,7 +213,7 @@ async fn recovery_points(listing: &mut ReadList, aws: &Clients) -> Result<()> {
 }
 
 /// Adds the vault's recovery points to `listing`, unless they are being deleted.
-/// A vault that Ebb may not read is noted as hidden.
+/// A vault that Ebb may not read is noted as denied.
 async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let call = aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).max_results(1000);
     let mut pages = call.into_paginator().send();
@@ -222,7 +222,7 @@ async fn points_in(vault: &str, listing: &mut ReadList, aws: &Clients) -> Result
             Ok(Some(Some(page))) => page,
             Ok(_) => return Ok(()),
             Err(denied) if denied.aws_code() == Some("AccessDeniedException") => {
-                listing.hidden = Some(format!("the backup vault {vault}"));
+                listing.denied_item = Some(format!("the backup vault {vault}"));
                 return Ok(());
             }
             Err(error) => return Err(error),

@@ -2,16 +2,17 @@
 
 use aws_sdk_dynamodb::types::TableStatus;
 use aws_sdk_ssm::types::ParameterStringFilter;
+use ebb_model::Remedy;
+use ebb_model::cause::remedy::Policy;
+use ebb_model::provider::denial;
 use futures::{StreamExt, stream};
 
-use super::{List, ListedItem, ReadList};
+use super::{Hidden, List, ListedItem, ReadList};
 use crate::prelude::*;
 
 /// DynamoDB allows 2,500 of these reads a second: <https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html>
 const TABLES_AT_ONCE: usize = 25;
 const BUCKETS_AT_ONCE: usize = 25;
-/// <https://docs.aws.amazon.com/AmazonS3/latest/userguide/troubleshoot-403-errors.html>
-const BY_OWN_POLICY: &str = "explicit deny in a resource-based policy";
 
 pub(super) const LISTS: &[List] = &[
     List {
@@ -44,7 +45,7 @@ pub(super) const LISTS: &[List] = &[
     },
 ];
 
-/// Adds each table to `listing`, with its key. A table that Ebb may not read is noted as hidden.
+/// Adds each table to `listing`, with its key. A table that Ebb may not read is added as hidden.
 async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.dynamodb().list_tables().into_paginator().send();
     while let Some(page) = pages.try_next().await? {
@@ -53,7 +54,7 @@ async fn tables(listing: &mut ReadList, aws: &Clients) -> Result<()> {
         for (name, answer) in page.table_names().iter().zip(answers) {
             match answer {
                 Err(denied) if denied.aws_code() == Some("AccessDeniedException") => {
-                    listing.hidden = Some(format!("the table {name}"))
+                    listing.items.push(ListedItem::hidden(name, Hidden::Table))
                 }
                 answer => listing.items.extend(answer?),
             }
@@ -71,19 +72,22 @@ async fn table(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
 }
 
 /// Adds each bucket of the region to `listing`, with its default key.
-/// One that Ebb may not read is noted as hidden, unless its own policy denies the read.
+/// A bucket that keeps Ebb out is added as hidden.
 async fn buckets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.s3().list_buckets().bucket_region(aws.region()).max_buckets(1000).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
-        let names = Vec::from_iter(page.buckets().iter().filter_map(|bucket| bucket.name()));
-        let reads = Vec::from_iter(names.iter().map(|name| bucket(name, aws)));
+        let named = Vec::from_iter(page.buckets().iter().filter_map(|bucket| Some((bucket.name()?, bucket.creation_date()))));
+        let reads = Vec::from_iter(named.iter().map(|(name, _)| bucket(name, aws)));
         let answers: Vec<Result<Option<ListedItem>>> = stream::iter(reads).buffered(BUCKETS_AT_ONCE).collect().await;
-        for (name, answer) in names.iter().zip(answers) {
+        for ((name, date), answer) in named.into_iter().zip(answers) {
             match answer {
-                // No right of Ebb gets past a bucket's own denial, and Ebb itself retains such policies. One such bucket would hold
-                // every key of its region for good.
-                Err(ProviderError::Call(denied)) if denied.message.contains(BY_OWN_POLICY) => {}
-                Err(denied) if denied.aws_code() == Some("AccessDenied") => listing.hidden = Some(format!("the bucket {name}")),
+                // A role without this right sees the key of no bucket at all, and deploying its current template mends that.
+                Err(ProviderError::Call(call)) if denial::remedy(&call.message) == Some(Remedy::Allow(Policy::RoleLacks)) => {
+                    listing.denied_item = Some(format!("the bucket {name}"))
+                }
+                Err(denied) if denied.aws_code() == Some("AccessDenied") => {
+                    listing.items.push(ListedItem::hidden(name, Hidden::Bucket { created_at: date.and_then(instant) }))
+                }
                 answer => listing.items.extend(answer?),
             }
         }
@@ -102,25 +106,27 @@ async fn bucket(name: &str, aws: &Clients) -> Result<Option<ListedItem>> {
 }
 
 /// Adds each secret to `listing`, with its key, unless it is scheduled for deletion or a service manages it.
-/// A managed one, such as the password of a database, is deleted with its resource.
+/// A managed one, such as the password of a database, is deleted with its resource. The list can be five minutes behind:
+/// <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_ListSecrets.html>
 async fn secrets(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let mut pages = aws.secrets().list_secrets().max_results(100).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         for one in page.secret_list().iter().filter(|one| one.deleted_date().is_none() && one.owning_service().is_none()) {
-            listing.items.push(ListedItem::new(one.arn(), one.kms_key_id()));
+            listing.items.push(ListedItem::new(one.arn(), one.kms_key_id()).with_confirm_as("AWS::SecretsManager::Secret"));
         }
     }
     Ok(())
 }
 
-/// Adds each `SecureString` parameter to `listing`, with its key.
+/// Adds each `SecureString` parameter to `listing`, with its key. The list can still show a deleted one, as the check
+/// `secure_string_roundtrip_decryption` of <https://github.com/aws/aws-emulator-evaluation-suite> notes.
 async fn parameters(listing: &mut ReadList, aws: &Clients) -> Result<()> {
     let encrypted = ParameterStringFilter::builder().key("Type").values("SecureString").build();
     let encrypted = encrypted.map_err(|_| ProviderError::invalid_response("the filter for parameters is incomplete"))?;
     let mut pages = aws.ssm().describe_parameters().parameter_filters(encrypted).max_results(50).into_paginator().send();
     while let Some(page) = pages.try_next().await? {
         for one in page.parameters() {
-            listing.items.push(ListedItem::new(one.name(), one.key_id()));
+            listing.items.push(ListedItem::new(one.name(), one.key_id()).with_confirm_as("AWS::SSM::Parameter"));
         }
     }
     Ok(())
