@@ -16,14 +16,16 @@ cfg_select! {
 
 use std::sync::Arc;
 
+use ebb_model::Instant;
 use ebb_model::provider::blockers::Identity;
 use futures::future::{BoxFuture, join_all};
 
 use crate::blockers::shared_reads::SharedReads;
 use crate::prelude::*;
 
-/// Ebb reads no more of one list, and for no longer. A page has from 50 items (ElastiCache) to 1,000 (EC2).
-const MOST_PAGES: usize = 50;
+/// How long one try may read a list, so that the check ends within the worker's minute. The number of pages has no limit, because
+/// it says little: SSM pages through all parameters, and returns an empty page for each 50 that its filter leaves out.
+/// <https://github.com/aws/aws-sdk-ruby/issues/2012>
 const LONGEST: Duration = Duration::from_secs(20);
 
 /// One item of a list.
@@ -40,11 +42,32 @@ pub(super) struct ListedItem {
     pub(super) is_automatic: bool,
     /// What AWS deletes it with: the instance of a root volume, or the vault of a recovery point.
     pub(super) part_of: Option<Identity>,
+    /// If its list still shows deleted items for a while: the type under which Ebb asks for the item itself.
+    pub(super) confirm_as: Option<&'static str>,
+    /// Set if Ebb may not read its key.
+    pub(super) hidden: Option<Hidden>,
+}
+
+/// An item that keeps Ebb out, with what else shows which keys it can have.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Hidden {
+    /// DynamoDB has a grant on the key of each table, and that grant names the table.
+    Table,
+    /// S3 makes no grants, so only the date helps. S3 moves that date forward when some settings change, which retains more keys.
+    Bucket { created_at: Option<Instant> },
 }
 
 impl ListedItem {
     fn new(id: Option<&str>, key: Option<&str>) -> ListedItem {
         ListedItem { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..ListedItem::default() }
+    }
+
+    fn hidden(id: &str, hidden: Hidden) -> ListedItem {
+        ListedItem { hidden: Some(hidden), ..ListedItem::new(Some(id), None) }
+    }
+
+    fn with_confirm_as(self, resource_type: &'static str) -> ListedItem {
+        ListedItem { confirm_as: Some(resource_type), ..self }
     }
 
     /// Marks the item as a copy of `source`. With `is_automatic`, AWS deletes it with that source.
@@ -75,22 +98,8 @@ pub(super) struct ReadList {
     pub(super) items: Vec<ListedItem>,
     /// Why there may be more.
     pub(super) error: Option<ProviderError>,
-    /// An item that Ebb may not read, for people. Its policy must not hide the others.
-    pub(super) hidden: Option<String>,
-    pages: usize,
-}
-
-impl ReadList {
-    /// Counts a page that was read, and fails if there are more than `MOST_PAGES`.
-    fn count_page(&mut self) -> Result<()> {
-        self.pages += 1;
-        if self.pages > MOST_PAGES { Err(too_long()) } else { Ok(()) }
-    }
-}
-
-/// Returns the final error for a list with more pages than Ebb reads.
-pub(super) fn too_long() -> ProviderError {
-    ProviderError::refuse(Code::NotChecked, "AWS returns more pages of results than Ebb reads")
+    /// An item that Ebb may not read and that can have any key, for people. Its denial must not hide the others.
+    pub(super) denied_item: Option<String>,
 }
 
 #[cfg(feature = "all-services")]
