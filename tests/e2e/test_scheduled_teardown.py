@@ -46,6 +46,26 @@ def test_a_schedule_cannot_confirm_saved_data_away(app, ebb, tmp_path):
     assert app.run(request)["status"] == "SUCCEEDED" and stack.survivors() == []
 
 
+def test_a_schedule_tears_down_a_nested_stack_only_if_no_one_has_saved_it(app, ebb, tmp_path):
+    parent, children = seed.StackBuilder(app.emulator, "Outer"), {}
+    for name in ("Saved", "Other"):
+        child = children[name] = seed.StackBuilder(app.emulator, f"Outer-{name}")
+        seed.table(child, "Orders")
+        child.name = f"Outer~{name}"  # The name of its table cannot have a tilde.
+        child.write(parentStack=parent.name, parentLogicalId=name, parentRegion=REGION)
+        parent.add(name, "AWS::CloudFormation::Stack", child.name, {})
+    parent.write()
+    assert ebb("save", "Outer", "Saved").code == 0
+    ended = {}
+    for name, child in children.items():
+        add(ebb, tmp_path, name, child.name, allowNestedChild=True)
+        ended[name] = app.emulator.wait(app.emulator.fire_schedule(name, "ebb"))
+        assert ebb("schedule", "remove", name).code == 0
+    assert [child.survivors() for child in children.values()] == [["Orders"], []]
+    assert "a schedule confirms nothing" in ended["Saved"]["cause"]["message"]
+    assert ebb("destroy", "Outer~Saved", "--allow-nested-child", "--yes").code == 0 and children["Saved"].survivors() == []
+
+
 def test_the_list_gives_no_later_date_for_a_stack_whose_table_a_kept_neighbour_may_read(app, ebb, tmp_path):
     data, reader = seed.StackBuilder(app.emulator, "Data"), seed.StackBuilder(app.emulator, "Reader")
     seed.table(data, "Orders")
@@ -63,7 +83,7 @@ def test_the_list_gives_no_later_date_for_a_stack_whose_table_a_kept_neighbour_m
     assert data.survivors() == ["Orders"]
 
 
-def test_a_schedule_deletes_a_saved_nested_stack_but_no_data_that_is_saved_itself(app, ebb, tmp_path):
+def test_a_schedule_spares_a_saved_nested_stack_also_after_it_has_moved(app, ebb, tmp_path):
     parent, child = seed.StackBuilder(app.emulator, "Site"), seed.StackBuilder(app.emulator, "Site-Store")
     seed.table(child, "Orders")
     seed.table(child, "Carts")
@@ -71,16 +91,15 @@ def test_a_schedule_deletes_a_saved_nested_stack_but_no_data_that_is_saved_itsel
     child.write(parentStack="Site", parentLogicalId="Store", parentRegion=REGION)
     parent.add("Store", "AWS::CloudFormation::Stack", f"arn:cdkd-local:{REGION}:000000000000:nested-stack/Site/Store", {})
     parent.write()
-    assert "save the data itself" in add(ebb, tmp_path, "before", stack=child.name, allowNestedChild=True)
+    add(ebb, tmp_path, "before", stack=child.name, allowNestedChild=True)
     assert "schedule before may delete more" in ebb("list", "Site*").out
-    assert ebb("retain", "Site", "Site~Store/Orders").code == 0
     assert ebb("destroy", "Site", "--retain-resource", "Store", "--yes").code == 0
     app.wait_for_keepers()
     (moved,) = (key.split("/")[1] for key in app.keys("cdkd/Site-Store-retained-") if key.endswith("/state.json"))
-    assert "save the data itself" in add(ebb, tmp_path, "store", stack=moved, allowNestedChild=True)
+    add(ebb, tmp_path, "store", stack=moved, allowNestedChild=True)
 
     shown = ebb("list", "Site*")
     assert "by the schedule store" in shown.out and "deleted in part" not in shown.out, shown
-    assert "not known" in ebb("leftovers", "Site").out
+    assert "never: it is saved" in ebb("leftovers", "Site").out
     app.emulator.wait(app.emulator.fire_schedule("store", "ebb"))
-    assert child.survivors() == ["Orders"]
+    assert sorted(child.survivors()) == ["Carts", "Orders"]

@@ -11,16 +11,16 @@ mod if_exists;
 mod no_leftovers;
 mod objection;
 mod saving;
+pub(crate) mod schedules;
 mod short_names;
 
 use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::objection::is_objection;
-use ebb_api::schedule::{Starts, refuse_confirmations};
 use ebb_engine::{RunOutput, waves};
 use ebb_model::cause::warning::{Warning, WarningKind};
 use ebb_model::cdkd::owner::owner_of;
+use ebb_model::request::refuse_name_of_dry_run;
 use ebb_model::request::saving::only_saves;
-use ebb_model::request::{is_first_hand, refuse_name_of_dry_run};
 use ebb_model::{Bucket, Execution, ExecutionArn, Instant, Refusal, Request, Result, Run, RunError, RunResult, Scope};
 use ebb_runtime::answers;
 use ebb_runtime::runs::{requested_run, with_region};
@@ -37,7 +37,6 @@ use crate::first_record::earlier_runs::{EarlierRuns, Life};
 use crate::first_record::foresee;
 use crate::guardrails::extended_rights;
 use crate::stack_order::needed_by;
-use crate::sweep::origin;
 use crate::waves::{after_plans, first_of_dry_run};
 
 /// Checks the request of a teardown, and returns its run, or the error and cause with which the state machine fails. It also
@@ -56,7 +55,7 @@ pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Ex
     let run = || async {
         refuse_name_of_dry_run(execution, request.dry_run)?;
         deps.guardrails.check_request(&request, home)?;
-        refuse_scheduled_confirmations(&request, &input, execution, deps).await?;
+        schedules::refuse_scheduled_confirmations(&request, &input, execution, deps).await?;
         let run = requested_run(&deps.services, &deps.guardrails, &request, execution, started_at).await?;
         // The first check used the account in the role's ARN. This is the account that STS returned.
         deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
@@ -77,7 +76,14 @@ pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Ex
         Ok(run) => Box::pin(saving::with_saving(run, deps)).await,
         Err(run_error) => return refuse(&run_error, Some(&run), run.dry_run),
     };
-    let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
+    let mut judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps, began).await };
+    // This comes last, so that it also finds a saving that someone has made during the survey.
+    let check_schedule = || Box::pin(schedules::refuse_saved_nested_stack(&run, &request, &input, deps));
+    if judged.is_ok()
+        && let Err(refusal) = retry_transient(&*deps.services.clock, check_schedule).await
+    {
+        judged = Err(refusal);
+    }
     if judged.is_ok()
         && let Some(sender) = AnswerAddress::from_input(&input, &deps.guardrails)
     {
@@ -90,19 +96,6 @@ pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Ex
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer)
-}
-
-/// Refuses a request whose `confirmResources` come from the input of a schedule. The command and other accounts start no
-/// schedule's teardown, so Scheduler is not asked for them.
-async fn refuse_scheduled_confirmations(request: &Request, input: &str, execution: &str, deps: &PlannerDeps) -> Result<()> {
-    let Err(refusal) = refuse_confirmations(request) else { return Ok(()) };
-    if is_first_hand(execution, &request.stack) || request.requested_by.is_some() {
-        return Ok(());
-    }
-    // A person can copy the input of a scheduled run in the console, and add a confirmation.
-    let schedule = origin::that_started(input, Starts::Teardown, deps).await?;
-    let scheduled = schedule.and_then(|schedule| Request::parse(&schedule.definition.input).ok());
-    if scheduled.is_some_and(|it| it.confirm_resources == request.confirm_resources) { Err(refusal) } else { Ok(()) }
 }
 
 /// The answer if no region has what the request would delete. The stack can still have the data that it retains.

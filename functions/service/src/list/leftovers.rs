@@ -48,7 +48,8 @@ pub async fn forecast_leftovers(
     let fates = timeline.fates;
     for left in leftovers {
         let mut next = fates.next_for(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
-        if left.entry.nested_stack().is_some_and(|stack| fates.reaches_into(&stack)) {
+        let is_chosen = left.entry.is_saved() || left.entry.dismissed;
+        if !is_chosen && left.entry.nested_stack().is_some_and(|stack| fates.reaches_into(&stack)) {
             next = Next::Unknown;
         }
         if let Some(why) = held.get(&left.stack) {

@@ -11,7 +11,7 @@ use ebb_store::keeps::check_kept;
 use ebb_store::{leftovers, record};
 
 use super::Teardown;
-use crate::check::resolve_names;
+use crate::check::{resolve_names, schedules};
 use crate::deps::PlannerDeps;
 
 pub(super) enum Admission {
@@ -54,13 +54,15 @@ pub(super) async fn admit(run: &Run, teardown: &Teardown<'_>, deps: &PlannerDeps
     request.and(state).map(|()| Admission::MayLock)
 }
 
-/// Fails unless the execution has asked for exactly this run, and has a requester that the guardrails allow.
+/// Fails unless the execution has asked for exactly this run, and has a requester that the guardrails allow. While a scheduled
+/// run has waited for its lock, someone may have saved its nested stack.
 async fn check_request(run: &Run, teardown: &Teardown<'_>, deps: &PlannerDeps) -> Result<()> {
     let request = Request::parse(&teardown.execution.input)?;
     if request.target != run.target {
         return Err(other_run());
     }
     deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
+    schedules::refuse_saved_nested_stack(run, &request, &teardown.execution.input, deps).await?;
     let requested = requested_run(&deps.services, &deps.guardrails, &request, teardown.id, teardown.execution.started_at).await?;
     // The check has found these in the bucket and in the parameters, which may have changed since.
     let asked = Run {

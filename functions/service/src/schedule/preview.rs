@@ -66,7 +66,7 @@ pub async fn preview(definition: &Definition, deps: &OverviewDeps) -> Result<Pre
         starts: start.starts,
         next_start: at,
         deletes: Vec::new(),
-        warnings: start.warnings_of_confirmations(),
+        warnings: Vec::new(),
         lines: Vec::new(),
         lines_of_deletes: None,
         refusal: start.check_guardrails(&deps.guardrails).err(),

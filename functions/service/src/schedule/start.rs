@@ -8,7 +8,7 @@ use ebb_engine::sweep::select::ByItself;
 use ebb_engine::sweep::{Location, Select, Sweep, SweepRequest};
 use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::id::nesting;
-use ebb_model::{Instant, Request, Result, RunResult, Scope, text};
+use ebb_model::{Instant, Request, Result, RunResult, Scope};
 
 use crate::forecast::{Choice, Forecaster};
 use crate::overview::OverviewDeps;
@@ -86,22 +86,6 @@ impl Start {
             return Err(RunResult::InvalidRequest.because("the stack is in several regions: set `region`"));
         }
         Ok(())
-    }
-
-    /// Returns a warning if the start may tear down a nested stack, unless it is a dry run. The teardown of a nested stack
-    /// confirms that stack, and a schedule repeats that.
-    pub(super) fn warnings_of_confirmations(&self) -> Vec<String> {
-        let mut warnings = Vec::new();
-        if self.sweep.dry_run {
-            return warnings;
-        }
-        if let Some(nested) = self.nested_stack() {
-            warnings.push(format!(
-                "every start can delete the data of {}, even if someone saves that nested stack: save the data itself",
-                text::display(nested)
-            ));
-        }
-        warnings
     }
 
     /// Whether the teardown may delete something that its sweep leaves. For example, a sweep waits while a neighbour needs one table

@@ -23,7 +23,7 @@ use ebb_store::{leftovers, marks};
 use crate::neighbours::{Inside, Neighbourhood};
 
 /// Returns the key that the run's stack had as a nested stack, or `None` if it has not moved.
-pub(super) fn earlier_key(run: &Run, state: &StateDoc) -> Option<StackKey> {
+pub(crate) fn earlier_key(run: &Run, state: &StateDoc) -> Option<StackKey> {
     Some(run.key().sibling(&state.detached_from()?.stack_name))
 }
 

@@ -122,17 +122,21 @@ async fn no_field_of_a_schedule_overrides_a_keep_or_a_guardrail() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_saved_nested_stack_is_not_said_to_stay_if_a_schedule_tears_it_down() {
-    for (nested, is_allowed, is_known) in [("Shop~Store", true, false), ("Shop~Store", false, true), ("Shop~Other", true, true)] {
+async fn a_nested_stack_that_a_schedule_tears_down_is_said_to_stay_only_if_it_is_saved() {
+    for (nested, is_allowed, cause, is_known) in [
+        ("Shop~Store", true, "deletionPolicy", false),
+        ("Shop~Store", true, "retainResources", true),
+        ("Shop~Store", false, "deletionPolicy", true),
+        ("Shop~Other", true, "deletionPolicy", true),
+    ] {
         let fixture = Fixture::new();
-        let mut saved = table("Shop", "store", T - days(1));
-        saved["id"] = "Shop/Store".into();
-        saved["type"] = "AWS::CloudFormation::Stack".into();
-        saved["cause"] = "retainResources".into();
-        leave(&fixture, "Shop", &[saved, table("Shop", "orders", T - days(1))]);
+        let mut store = table("Shop", "store", T - days(1));
+        store["id"] = "Shop/Store".into();
+        store["type"] = "AWS::CloudFormation::Stack".into();
+        store["cause"] = cause.into();
+        leave(&fixture, "Shop", &[store, table("Shop", "orders", T - days(1))]);
         deploy(&fixture, "Shop~Store", T - days(1), &json!({}));
-        let added = add(&fixture, &json!({"stack": nested, "confirm": nested, "allowNestedChild": is_allowed})).await;
-        assert_eq!(added.contains("even if someone saves that nested stack"), is_allowed, "{added}");
+        add(&fixture, &json!({"stack": nested, "confirm": nested, "allowNestedChild": is_allowed})).await;
 
         let said = forecast(&fixture, "leftovers").await;
         assert_eq!(said["store"] == Next::Unknown, !is_known, "{said:?}");
