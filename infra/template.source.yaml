@@ -544,6 +544,11 @@ Resources:
       RoleName: !Sub "${AWS::StackName}-${AWS::Region}-lock-keeper"
       Policies:
         - *manage-runs
+        # `ebb save` takes data that only an old state records.
+        - PolicyName: read-old-states
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement: [*ReadOldStates]
         # For the query function, which has this role, too.
         - PolicyName: read-schedules
           PolicyDocument:

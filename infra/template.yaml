@@ -2417,6 +2417,21 @@ Resources:
               Resource:
                 Ref: AllowedTargetRoles
             - Ref: AWS::NoValue
+      - PolicyName: read-old-states
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: ReadOldStates
+            Effect: Allow
+            Action: s3:GetObjectVersion
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/state.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
       - PolicyName: read-schedules
         PolicyDocument:
           Version: '2012-10-17'

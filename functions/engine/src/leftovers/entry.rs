@@ -153,11 +153,16 @@ impl Entry {
     }
 
     /// Shows the leftover as saved if one of the `holders` in its mark says so. Its entry does not, if someone has saved the data
-    /// during its teardown, or before it became an orphan.
+    /// during its teardown, or in another stack.
     pub fn note_saving_among(&mut self, holders: &[Holder], region: &str) {
-        if holders.iter().any(|holder| holder.kind == HolderKind::Request && holder.may_mean(self, region)) {
+        if self.is_saved_among(holders, region) {
             self.note_request();
         }
+    }
+
+    /// Says whether one of the `holders` in the leftover's mark has saved it.
+    pub fn is_saved_among(&self, holders: &[Holder], region: &str) -> bool {
+        holders.iter().any(|holder| holder.kind == HolderKind::Request && holder.may_mean(self, region))
     }
 
     /// Notes that `retainResources` has named the leftover, and remembers its usual cause.

@@ -12,6 +12,9 @@ use crate::{Fate, Node};
 const ENCLOSED: &str = "what it lies in, such as its subnets, stays in the stack. So each teardown ends Partial, until you \
                         retain that, too. `ebb list` then prints the command";
 
+/// Saving asks no service but S3, and cdkd's files do not tell whether such data is deleted.
+pub(super) const MAY_BE_GONE: &str = "only the stack's history names it, so check in AWS that it still exists";
+
 /// Returns what saving this deployed data does not give, for people, or `None` if there is no such limit.
 pub(super) fn limit_for_deployed(Node { stack, row, .. }: &Node, is_enclosed: bool) -> Option<String> {
     let mut limits = limits_for_type(stack, &row.resource_type, Fate::recorded(row).is_deleted());

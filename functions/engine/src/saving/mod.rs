@@ -6,9 +6,11 @@
 
 mod limits;
 mod names;
+mod past;
 mod threats;
 mod undo;
 
 pub use names::{Among, NamedData, StackRecords};
+pub use past::PastData;
 pub use threats::{RunningTeardown, SavedData};
 pub use undo::{Choices, FoundChoice};

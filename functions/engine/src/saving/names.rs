@@ -1,18 +1,19 @@
-//! Finds the data that a person names, in the states of a stack and among its leftovers.
+//! Finds the data that a person names, in the states of a stack, in its history and among its leftovers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_model::cdkd::history::Unrecorded;
 use ebb_model::cdkd::kms::{alias_and_key, is_data, key_id};
 use ebb_model::id::nesting;
 use ebb_model::message::verbatim;
 use ebb_model::request::label::{ShortNames, short_type};
-use ebb_model::request::resource_names::{PossibleResource, resolve_typed_in, short_names};
+use ebb_model::request::resource_names::{LeftoverNames, PossibleResource, resolve_typed_in, short_names};
 use ebb_model::request::saving::ChosenData;
 use ebb_model::request::short_id;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{Result, Run, RunError, StateDoc, text};
 
-use super::{SavedData, limits};
+use super::{PastData, SavedData, limits};
 use crate::Node;
 use crate::leftovers::noun;
 use crate::marks::key_holders::add_to_keys;
@@ -43,7 +44,11 @@ pub struct StackRecords {
     enclosed: BTreeSet<String>,
     in_states: Vec<PossibleResource>,
     entries: Vec<Entry>,
-    in_list: Vec<PossibleResource>,
+    past: Vec<PastData>,
+    /// The names of what the template no longer has: the leftovers, and with a history also the remnants and the past data.
+    left: Vec<PossibleResource>,
+    /// Why the history may have more data.
+    gap: Option<String>,
     /// Why the list of leftovers cannot be read. That must not stop anyone from saving deployed data.
     pub unread_list: Option<RunError>,
 }
@@ -52,6 +57,7 @@ pub struct StackRecords {
 #[derive(Default)]
 pub struct NamedData {
     pub nodes: Vec<Node>,
+    pub past: Vec<PastData>,
     pub entries: Vec<Entry>,
     /// A sentence for each name that means no data.
     pub problems: Vec<String>,
@@ -74,7 +80,27 @@ impl StackRecords {
 
     pub fn set_leftovers(&mut self, entries: Vec<Entry>, candidates: Vec<PossibleResource>) {
         self.entries = entries;
-        self.in_list = candidates;
+        self.left = candidates;
+    }
+
+    /// Adds the data among the `candidates` in the history of `stack`, unless the list has it. From then on, that data and the
+    /// remnants of the states answer to the names of their constructs, as leftovers do. Call it after the states and the list are added.
+    pub fn add_history(&mut self, stack: &str, candidates: Vec<Unrecorded>, gap: Option<String>) {
+        self.gap = gap;
+        for seen in candidates {
+            if let Some(past) = PastData::from_candidate(stack, seen)
+                && !self.entries.iter().any(|entry| past.is_listed_as(entry))
+            {
+                self.past.push(past);
+            }
+        }
+        self.left.extend(self.past.iter().map(PastData::as_possible));
+        for Node { id, stack, row, .. } in self.nodes.iter().filter(|node| node.row.remnant.is_some()) {
+            let in_aws = row.address().unwrap_or_default().to_owned();
+            let leftover = Some(LeftoverNames { origin: format!("{stack}/{}", row.template_id()), in_aws });
+            self.in_states.retain(|one| one.id != *id);
+            self.left.push(PossibleResource { leftover, ..PossibleResource::from_row(stack, row) });
+        }
     }
 
     /// All data of the states.
@@ -89,15 +115,15 @@ impl StackRecords {
         let run = Run { confirm_resources: Vec::new(), ..run.clone() };
         let command = (among == Among::Both).then_some("ebb save");
         let for_states = resolve_typed_in(&run, &self.in_states, command);
-        let for_list = resolve_typed_in(&run, &self.in_list, command);
+        let for_list = resolve_typed_in(&run, &self.left, command);
         if among == Among::Both && for_list.is_err() {
             // The error for an ambiguous name has to offer the deployed data, too.
-            resolve_typed_in(&run, &[&self.in_states[..], &self.in_list[..]].concat(), command)?;
+            resolve_typed_in(&run, &[&self.in_states[..], &self.left[..]].concat(), command)?;
         }
         let mut named = NamedData::default();
         for (n, typed) in run.retain_resources.iter().enumerate() {
             let mut in_states = meant(&for_states, n, &self.in_states);
-            let mut in_list = meant(&for_list, n, &self.in_list);
+            let mut in_list = meant(&for_list, n, &self.left);
             if let Ok(found) = &mut in_states
                 && (among == Among::Both || found.is_empty())
             {
@@ -155,7 +181,7 @@ impl StackRecords {
     fn in_nested_stack(&self, stack: &str, typed: &str) -> Vec<&PossibleResource> {
         let mut ids = BTreeSet::new();
         let mut found = Vec::new();
-        for one in self.in_states.iter().chain(&self.in_list) {
+        for one in self.in_states.iter().chain(&self.left) {
             if let Some(id) = one.id_if_nested_as(stack, typed) {
                 ids.insert(id);
                 found.push(one);
@@ -164,13 +190,19 @@ impl StackRecords {
         if ids.len() == 1 { found } else { Vec::new() }
     }
 
-    /// Adds the deployed data and the leftovers among the candidates to `named`, each once. Returns whether one of them is data.
+    /// Adds the data among the candidates to `named`, each once. Returns whether there is any.
     fn add_data(&self, named: &mut NamedData, stack: &str, candidates: &[&PossibleResource]) -> bool {
         let mut has_data = false;
         for node in self.nodes.iter().filter(|node| candidates.iter().any(|one| one.id == node.id)) {
             has_data = true;
             if named.nodes.iter().all(|known| known.id != node.id) {
                 named.nodes.push(node.clone());
+            }
+        }
+        for past in self.past.iter().filter(|past| candidates.iter().any(|one| one.id == past.id)) {
+            has_data = true;
+            if named.past.iter().all(|known| known.id != past.id) {
+                named.past.push(past.clone());
             }
         }
         for entry in self.entries.iter().filter(|entry| entry.is_data_for_choices()) {
@@ -209,6 +241,7 @@ impl StackRecords {
                 .filter(|entry| entry.is_data_for_choices())
                 .map(|entry| listed_names.short_name(stack, &entry.id)),
         );
+        known.extend(self.past.iter().map(|past| listed_names.short_name(stack, &past.node.id)));
         known.sort();
         known.dedup();
         let hint = match nearest(typed, known.iter().map(String::as_str)).first() {
@@ -216,11 +249,12 @@ impl StackRecords {
             None if known.is_empty() => "It has no data".to_owned(),
             None => format!("Its data is {}", text::first(&known, MOST_NAMED, ", ")),
         };
-        format!("the stack has no resource and no leftover with the name {name}. {hint}")
+        let gap = self.gap.as_ref().map(|gap| format!(", unless only its history names it: {gap}")).unwrap_or_default();
+        format!("the stack has no resource and no leftover with the name {name}{gap}. {hint}")
     }
 
     fn names_in_list(&self, stack: &str) -> ShortNames {
-        ShortNames::among(stack, self.entries.iter().map(Entry::named))
+        ShortNames::among(stack, self.entries.iter().map(Entry::named).chain(self.past.iter().map(PastData::named)))
     }
 
     /// Describes the named data for people: each resource once, also if a list still has what a state records again.
@@ -237,6 +271,18 @@ impl StackRecords {
                 physical_id: text::brief(physical_id, 150),
                 is_leftover: false,
                 limit: limits::limit_for_deployed(node, self.enclosed.contains(id)),
+            });
+        }
+        for PastData { id, node, name_in_aws, .. } in &named.past {
+            all.push(ChosenData {
+                id: text::brief(short_id(stack, id), 400),
+                what: text::brief(
+                    &format!("{} {}", noun(&node.row.resource_type), listed_names.short_name(stack, &node.id)),
+                    150,
+                ),
+                physical_id: text::brief(name_in_aws, 150),
+                is_leftover: true,
+                limit: Some(limits::MAY_BE_GONE.to_owned()),
             });
         }
         for entry in &named.entries {
@@ -262,23 +308,30 @@ impl StackRecords {
     pub fn saved_with(&self, run: &Run, named: &NamedData) -> SavedData {
         let mut saved = SavedData::from_entries(run.key(), named.entries.clone());
         saved.nodes.clone_from(&named.nodes);
+        saved.past.clone_from(&named.past);
         let deployed_stacks = named.nodes.iter().filter(|node| node.row.is_nested_stack()).map(|node| &node.id);
         let listed_stacks = named.entries.iter().filter(|entry| entry.nested_stack().is_some()).map(|entry| &entry.id);
         for id in deployed_stacks.chain(listed_stacks) {
             let nested = nesting::nested_name(nesting::stack_of(id), nesting::logical_id_of(id));
             saved.nodes.extend(self.nodes.iter().filter(|node| nesting::is_within(&node.stack, &nested)).cloned());
         }
-        saved.keys.extend(self.key_holders(run, &saved.nodes).into_keys());
+        let holders = self.key_holders(run, &saved);
+        saved.keys.extend(holders.into_keys());
         saved
     }
 
-    /// The entries for the marks of the keys of deployed data, by ID or alias. With these, a key also stays if the data leaves its
-    /// state without a teardown of Ebb. A teardown has marked the keys of a leftover.
-    pub fn key_holders(&self, run: &Run, data: &[Node]) -> BTreeMap<String, Vec<Holder>> {
+    /// The entries for the marks of the keys of deployed and past data, by ID or alias. With these, a key also stays if the
+    /// stack is deleted without a teardown of Ebb. A teardown has marked the keys of a leftover.
+    pub fn key_holders(&self, run: &Run, saved: &SavedData) -> BTreeMap<String, Vec<Holder>> {
         let aliases = self.nodes.iter().filter_map(|node| alias_and_key(&node.row)).collect();
-        let mut holders = BTreeMap::new();
-        for node in data.iter().filter(|node| is_data(&node.row.resource_type)) {
+        let mut holders: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+        for node in saved.nodes.iter().filter(|node| is_data(&node.row.resource_type)) {
             add_to_keys(&mut holders, &Holder::deployed(run, &run.key(), node), &node.row, &aliases);
+        }
+        for past in saved.past.iter().filter(|past| is_data(&past.node.row.resource_type)) {
+            for key in &past.keys {
+                holders.entry(key.clone()).or_default().push(Holder::deployed(run, &run.key(), &past.node));
+            }
         }
         holders
     }
@@ -299,12 +352,19 @@ impl StackRecords {
         keys
     }
 
-    /// Whether all of this data still has a record. A teardown that has ended meanwhile may have moved it from a state to the list.
+    /// Whether all of this data still has a record. A teardown that has ended meanwhile may have moved it to the list.
     pub fn still_has(&self, named: &NamedData) -> bool {
         let mut recorded: Vec<&String> = self.nodes.iter().map(|node| &node.id).collect();
         recorded.extend(self.entries.iter().filter(|entry| entry.kind == Kind::Retained).map(|entry| &entry.id));
         let has_nodes = named.nodes.iter().all(|node| recorded.contains(&&node.id));
-        has_nodes && named.entries.iter().all(|entry| self.entries.iter().any(|now| now.kind == entry.kind && now.is_same(entry)))
+        let has_entry = |entry: &Entry| self.entries.iter().any(|now| now.kind == entry.kind && now.is_same(entry));
+        has_nodes && named.past.iter().all(|past| self.has_past(past)) && named.entries.iter().all(has_entry)
+    }
+
+    /// Whether the history or the list has this data.
+    fn has_past(&self, past: &PastData) -> bool {
+        let is_listed = self.entries.iter().any(|entry| entry.kind != Kind::PendingDeletion && past.is_listed_as(entry));
+        is_listed || self.past.iter().any(|now| now.id == past.id)
     }
 }
 

@@ -6,6 +6,7 @@ use ebb_model::cdkd::kms::key_id;
 use ebb_model::log_groups::LOG_GROUP;
 use ebb_model::{Row, StackKey, text};
 
+use super::PastData;
 use crate::marks::key_name;
 use crate::needs::{Cause, HowItStays, Links, Survivor, emptied_elsewhere, walk};
 use crate::same::{Known, Sameness};
@@ -16,6 +17,7 @@ use crate::{Node, ResourceRecord, RunRecord, Status};
 pub struct SavedData {
     pub stack: StackKey,
     pub nodes: Vec<Node>,
+    pub(super) past: Vec<PastData>,
     pub(super) entries: Vec<Entry>,
     /// The IDs and aliases of its keys.
     pub(super) keys: BTreeSet<String>,
@@ -38,7 +40,7 @@ impl SavedData {
     pub fn from_entries(stack: StackKey, entries: Vec<Entry>) -> SavedData {
         let needed = entries.iter().flat_map(|entry| &entry.facts.needs);
         let keys = needed.filter_map(|id| key_id(id)).map(str::to_owned).collect();
-        SavedData { stack, nodes: Vec::new(), entries, keys }
+        SavedData { stack, nodes: Vec::new(), past: Vec::new(), entries, keys }
     }
 
     /// What the teardown can do to the data, for people. `None` if it leaves the data alone, and all that has to stay with it.
@@ -97,9 +99,14 @@ impl SavedData {
     /// Ebb deletes by name, so a record of an earlier resource with that name counts.
     fn has(&self, other: &Known<'_>) -> bool {
         let region = &self.stack.region;
-        let deployed = self.nodes.iter().map(|node| Known::from_row(&node.row, region));
+        let recorded = self.rows().map(|row| Known::from_row(row, region));
         let listed = self.entries.iter().map(|entry| Known::from_entry(entry, region));
-        deployed.chain(listed).any(|own| own.compare_names(other) != Sameness::Different)
+        recorded.chain(listed).any(|own| own.compare_names(other) != Sameness::Different)
+    }
+
+    /// Returns the records that the states and the history have of the data.
+    fn rows(&self) -> impl Iterator<Item = &Row> {
+        self.nodes.iter().chain(self.past.iter().map(|past| &past.node)).map(|node| &node.row)
     }
 
     /// Says whether the row is a key or an alias of the saved data.
@@ -109,7 +116,7 @@ impl SavedData {
 
     /// Returns the names of the saved log groups. `deleteLogs` deletes a group without a record of it.
     fn log_groups(&self) -> impl Iterator<Item = &str> {
-        let rows = self.nodes.iter().map(|node| &node.row).filter(|row| row.resource_type == LOG_GROUP);
+        let rows = self.rows().filter(|row| row.resource_type == LOG_GROUP);
         let entries = self.entries.iter().filter(|entry| entry.resource_type == LOG_GROUP);
         rows.filter_map(|row| row.physical_id.as_deref()).chain(entries.map(|entry| entry.physical_id.as_str()))
     }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use ebb_engine::leftovers::Update;
 use ebb_engine::marks::changes;
+use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::stored::list::{Entry, List, ListError};
 use ebb_engine::{Guardrails, RunRecord, migrate};
 use ebb_model::cdkd::keys::leftovers_folder;
@@ -25,7 +26,7 @@ use crate::bucket::patient::Patient;
 use crate::cdkd::state_file::tree;
 pub use crate::index::lists::Lists;
 use crate::keeps::check_kept;
-use crate::{keys_under, marks, try_at_once};
+use crate::{at_once, keys_under, marks, try_at_once};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftoversError {
@@ -204,16 +205,42 @@ async fn apply(
     if !update.is_needed() {
         return Ok(Vec::new());
     }
+    let saved = saved_candidates(bucket, key, update).await?;
     let key = key.leftovers();
     let mut object = if_unchanged::Update::new(bucket, clock, &key);
     if let Some(ReadAhead(read)) = read {
         object = object.assuming(read.as_ref());
     }
-    match edit_list(object, &key, |list| list.apply(update, clock.now())).await {
+    let edit = |list: &mut List| {
+        list.apply(update, clock.now());
+        if !saved.is_empty() {
+            list.save(&saved);
+        }
+    };
+    match edit_list(object, &key, edit).await {
         Ok(()) => Ok(Vec::new()),
         Err(error) if error.can_pass() => Err(RunResult::Error.because(not_written(&error))),
         Err(error) => Ok(vec![text::display(&not_written(&error))]),
     }
+}
+
+/// Returns the new entries for saved data that only the stack's history has named. A teardown never deletes such data, so it has
+/// not read these marks. But the list has to show the saving, or a preview would count the data as still to be deleted.
+async fn saved_candidates(bucket: &dyn Bucket, key: &StackKey, update: &Update) -> Result<Vec<Entry>> {
+    let is_savable = |entry: &&Entry| entry.facts.was_candidate && entry.is_data_for_choices() && entry.needs_mark();
+    let entries = Vec::from_iter(update.left.iter().filter(is_savable));
+    let paths = Vec::from_iter(entries.iter().map(|entry| MarkPaths::in_stack(key).leftover(entry)));
+    let reads = Vec::from_iter(paths.iter().map(|path| marks::holders(bucket, path)));
+    let mut saved = Vec::new();
+    for (entry, holders) in entries.into_iter().zip(at_once(reads).await) {
+        match holders {
+            Ok(holders) if entry.is_saved_among(&holders, &key.region) => saved.push(entry.clone()),
+            Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
+            // Each run for the leftovers reads the mark, so that still counts.
+            Ok(_) | Err(_) => {}
+        }
+    }
+    Ok(saved)
 }
 
 fn not_written(error: &LeftoversError) -> String {

@@ -1,6 +1,7 @@
 //! Writes a person's choice to save data, and then looks for the teardowns that run. [`ebb_engine::saving`] has the rule.
 
 mod deployed;
+mod history;
 mod overview;
 mod records;
 mod running;
@@ -43,7 +44,11 @@ impl Wish {
     /// Reads the stack's records, and finds the data that the run's `retain_resources` names. Without names, it is about all
     /// deployed data of the stack.
     pub async fn read(bucket: &dyn Bucket, run: &Run, among: Among) -> Result<Wish> {
-        let records = read(bucket, run).await?;
+        let mut records = read(bucket, run).await?;
+        // A teardown takes only the names of its states or of its list.
+        if among == Among::Both && !run.retain_resources.is_empty() {
+            Box::pin(history::add(bucket, run, &mut records)).await?;
+        }
         let named = if run.retain_resources.is_empty() { records.deployed_data() } else { records.find(run, among)? };
         Ok(Wish { run: run.clone(), records, named })
     }
@@ -67,7 +72,7 @@ impl Saver<'_> {
         let saved = records.saved_with(run, named);
         let paths = MarkPaths::in_run(run);
         let mut choices = Vec::new();
-        for node in &named.nodes {
+        for node in named.nodes.iter().chain(named.past.iter().map(|past| &past.node)) {
             choices.push((paths.resource(node), Holder::saved(run, node)));
         }
         let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
@@ -76,17 +81,26 @@ impl Saver<'_> {
         }
         self.add_choices(choices).await?;
         self.save_leftovers(run, &named.entries).await?;
-        for (key, holders) in records.key_holders(run, &saved.nodes) {
+        for (key, holders) in records.key_holders(run, &saved) {
             marks::change(self.bucket, self.clock, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder)))
                 .await?;
         }
         let mut risks = self.risks(&saved).await;
         // A teardown that has ended since the first reading has no lock any more.
-        if risks.is_empty() && !read(self.bucket, run).await?.still_has(named) {
+        if risks.is_empty() && !self.still_has(run, named).await? {
             risks.push(just_gone());
         }
         let keys = records.describe_keys(&run.stack, &saved);
         Ok(Saving { chosen, keys, risks, problems: named.problems.clone(), ..Saving::default() })
+    }
+
+    /// Reads the stack's records again, and says whether they still have all this data.
+    async fn still_has(self, run: &Run, named: &NamedData) -> Result<bool> {
+        let mut records = read(self.bucket, run).await?;
+        if !named.past.is_empty() {
+            Box::pin(history::add(self.bucket, run, &mut records)).await?;
+        }
+        Ok(records.still_has(named))
     }
 
     /// Marks these leftovers as saved, and then records that in their list. The marks come first: they count in every list and

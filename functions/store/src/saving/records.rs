@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ebb_engine::saving::StackRecords;
 use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
+use ebb_model::cdkd::state::Journal;
 use ebb_model::text::nearest::nearest;
 use ebb_model::{Bucket, Result, Run, RunError, RunResult, StackKey, StateDoc, text};
 
@@ -77,12 +78,20 @@ pub(super) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<StackRecords>
     Ok(records)
 }
 
-/// All that a teardown of this one stack could delete. It deletes nothing of a journal that it cannot read.
+/// All that a teardown of this one stack could delete.
 pub(super) async fn state_with_journal(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
     let Some(state) = state_file::read_only(bucket, key).await? else { return Ok(None) };
+    Ok(Some(match readable_journal(bucket, key).await? {
+        Some(journal) => state.with_journal(&journal),
+        None => state,
+    }))
+}
+
+/// Returns the stack's journal, or `None` also if Ebb cannot read it. A teardown deletes nothing of such a journal.
+pub(super) async fn readable_journal(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<Journal>> {
     match journal::read(bucket, key).await {
-        Ok(Some((journal, _))) => Ok(Some(state.with_journal(&journal))),
+        Ok(found) => Ok(found.map(|(journal, _)| journal)),
         Err(error) if error.run_result == RunResult::Error => Err(error),
-        Ok(None) | Err(_) => Ok(Some(state)),
+        Err(_) => Ok(None),
     }
 }

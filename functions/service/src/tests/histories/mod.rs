@@ -8,6 +8,7 @@ mod made_within;
 mod many_pushes;
 mod rule;
 mod saved_buckets;
+mod saving;
 mod without_state;
 
 use std::time::Duration;
