@@ -90,10 +90,10 @@ def test_a_preview_with_a_saved_bucket_and_a_saved_pool(app, ebb):
     assert restore.startswith("ebb restore 'Preview-7-*' ") and "waysBack" not in listed
     summary = ebb.shell(f"{restore} --json").json
     script = (ebb.home / summary["file"]).read_text()
-    imports, savings = (script.partition(f"{name}() {{")[2].partition("\n}")[0] for name in ("for_each_stack", "for_each_saving"))
+    imports = script.partition("for_each_stack() {")[2].partition("\n}")[0]
     assert "|admins" in imports and "LogGroup" not in imports
     assert "deploy Preview-7-Api Preview-7-Data Preview-7-Web --exclusively" in script
-    assert {name for name in preview.contents.rows if f" {preview.contents.physical(name)} " in savings} == {"Data/Key", "Data/Orders", "Web/Pages"}
+    assert all(f"={preview.contents.physical(name)}" in imports for name in ("Data/Key", "Data/Orders", "Web/Pages"))
     assert summary["empty"] == ["Preview-7-Data: secret Token", "Preview-7-Web: table Sessions"]
     assert summary["staysSaved"] == ["Preview-7-Data: bucket Uploads, user pool Users"]
     assert ebb("destroy", "Platform", "--yes").code == 0

@@ -17,8 +17,8 @@ from pages import sh_commands
 from stored_objections import push_unchanged
 
 GROUP = "/aws/lambda/"
-# In two runs of the script: one for each of its nine checks after the saving, three to save, and four to undo that.
-REQUESTS_FOR_A_MARK = 16
+# In two runs of the script: its checks read the mark, each run saves the data, and the second one ends that.
+REQUESTS_FOR_A_MARK = 19
 CDKD = f"""#!{sys.executable} -IS
 import json, os, sys
 print(json.dumps(sys.argv[1:]), file=open("cdkd.calls", "a"))
@@ -29,7 +29,7 @@ sys.exit(int(os.environ.get("CDKD_EXIT", 0)))
 @pytest.fixture(scope="module")
 def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
-        yield App.with_its_own_rights(emulator)
+        yield App.with_its_own_rights(emulator, AllowDeleteRetained="*")
 
 
 @pytest.fixture
@@ -92,6 +92,13 @@ def finish(app: App, ebb: Command, stack: seed.StackBuilder, run: str) -> Ran:
     stack.write(version=14)
     push_unchanged(app, stack)
     return ebb.shell(run)
+
+
+def survivors_of_all_deletes(app: App, stack: seed.StackBuilder) -> list[str]:
+    for options in ({}, {"onlyLeftovers": True}):
+        app.tear_down(stack.name, ifExists=True, deleteData=True, deleteRetained=True, **options)
+        app.wait_for_keepers()
+    return stack.survivors()
 
 
 def calls(ebb):
@@ -158,44 +165,46 @@ def test_the_yes_is_for_no_deployment(app: App, ebb: Command) -> None:
     assert ["--yes" in call for call in calls(ebb) if call[0] == "deploy"] == [False, False]
 
 
-def test_it_does_not_begin_after_a_colleague_has_saved_the_data(app, ebb):
-    stack = torn_down(app, ebb, "Late")
+def test_it_ends_its_own_saving_but_not_one_that_a_colleague_makes_in_the_same_second(app: App, ebb: Command) -> None:
+    stack = torn_down_with_tables(app, "Racing", 2)
     run = write_script(ebb, stack.name)
-    assert ebb("save", stack.name, "Orders").code == 0
-    assert "write a new one" in ebb.shell(run).err
-
-    (ebb.home / "restore-Late.sh").unlink()
-    assert ebb("restore", stack.name, "--json").json["staysSaved"] == ["table Orders"]
-    assert "for_each_saving() {\n  step=$1\n}" in (ebb.home / "restore-Late.sh").read_text()
+    # The script finds this program first. The colleague saves right after the script has.
+    wrapper = ebb.home / "node_modules/.bin/ebb"
+    colleague = f'case "$*" in *--undo*) ;; save* | *"--check saved"*=*) {ebb.program} save Racing Table0 ;; esac'
+    wrapper.write_text(f'#!/bin/sh\n{ebb.program} "$@" || exit\n{colleague}\n')
+    wrapper.chmod(0o755)
     assert "cdkd has not imported" in ebb.shell(run).err
+    wrapper.unlink()
+    assert survivors_of_all_deletes(app, stack) == ["Table0", "Table1"]
+    finished = finish(app, ebb, stack, run)
+    assert survivors_of_all_deletes(app, stack) == ["Table0"]
+    assert finished.code == 0 and "needs:\n  Racing: table Table0\nTo see" in finished.out
 
 
-def test_it_takes_no_saving_of_a_colleague_for_its_own_after_a_failure(app, ebb):
-    stack = torn_down(app, ebb, "Denied")
+def test_a_new_script_ends_the_saving_of_the_one_that_it_replaces(app: App, ebb: Command) -> None:
+    stack = torn_down_with_tables(app, "Replaced", 1)
+    assert "cdkd has not imported" in ebb.shell(write_script(ebb, stack.name)).err
+    stack.write(version=14)
+    (ebb.home / "restore-Replaced.sh").unlink()
     run = write_script(ebb, stack.name)
-    saving = {"service": "s3", "action": "PutObject", "match": "ebb/retained/"}
-    rules = app.emulator.add_faults({**saving, "code": "AccessDenied", "status": 403, "forever": True})
-    assert "is not finished" in ebb.shell(run).err
-    app.emulator.remove_faults(rules)
-    assert ebb("save", stack.name, "Orders").code == 0
-    assert "cdkd has not imported" in ebb.shell(run).err
-    assert "\n# Saving: " not in (ebb.home / "restore-Denied.sh").read_text()
+    assert "cdkd has not deployed" in ebb.shell(run).err
+    push_unchanged(app, stack)
+    finished = ebb.shell(run)
+    assert survivors_of_all_deletes(app, stack) == [] and "No data stays saved" in finished.out
 
 
-@pytest.mark.parametrize(("name", "command"), [("Again", "retain Again Orders"), ("Hidden", "leftovers dismiss Hidden --name Orders --yes")])
-def test_it_can_tell_its_own_saving_from_a_later_one(app, ebb, name, command):
-    stack = torn_down(app, ebb, name)
-    run = write_script(ebb, name)
-
-    def is_own():
-        script = (ebb.home / f"restore-{name}.sh").read_text()
-        (id,) = re.findall(rf"{stack.physical('Orders')} (\w+)$", script, re.M)
-        return f"# Saving: {ebb('restore', name, '--check', 'saved', id).out.strip()}" in script.splitlines()
-
-    for _ in ("first run", "second run"):
-        assert "cdkd has not imported" in ebb.shell(run).err and is_own()
-    assert ebb(*command.split()).code == 0
-    assert "cdkd has not imported" in ebb.shell(run).err and not is_own()
+def test_it_finishes_if_the_name_of_one_table_is_the_logical_id_of_another(app: App, ebb: Command) -> None:
+    stack = seed.StackBuilder(app.emulator, "Twins")
+    seed.table(stack, "Orders", deletionPolicy="Retain")
+    properties = stack.rows["Orders"]["properties"] | {"TableName": "Orders"}
+    arn = stack.client("dynamodb").create_table(**properties)["TableDescription"]["TableArn"]
+    stack.add("Twin", "AWS::DynamoDB::Table", "Orders", properties, attributes={"Arn": arn}, deletionPolicy="Retain")
+    stack.write(version=14)
+    app.tear_down(stack.name)
+    app.wait_for_keepers()
+    run = write_script(ebb, stack.name)
+    assert "cdkd has not imported" in ebb.shell(run).err and sorted(saved(ebb, stack)) == ["Twins/Orders", "Twins/Twin"]
+    assert finish(app, ebb, stack, run).code == 0 and survivors_of_all_deletes(app, stack) == []
 
 
 def test_a_further_table_costs_only_requests_for_its_mark(app: App, ebb: Command) -> None:
@@ -206,33 +215,15 @@ def test_a_further_table_costs_only_requests_for_its_mark(app: App, ebb: Command
         rules = app.emulator.add_faults(
             {"agent": "cli", "action": "Invoke", "forever": True},
             {"agent": "rust", "match": "/ebb/retained/", "forever": True},
-            {"agent": "rust", "action": "PutObject", "match": "/ebb/leftovers/", "forever": True},
         )
         assert "cdkd has not imported" in ebb.shell(run).err
         assert "No data stays saved" in finish(app, ebb, stack, run).out
         fired = [call["id"] for call in app.emulator.fired()]
         app.emulator.remove_faults(rules)
         counts.append([fired.count(rule) for rule in rules])
-    (few_questions, few_marks, few_writes), (questions, marks, writes) = counts
-    assert questions == few_questions > 0 and writes == few_writes > 0
+    (few_questions, few_marks), (questions, marks) = counts
+    assert questions == few_questions > 0
     assert 0 < marks - few_marks <= 10 * REQUESTS_FOR_A_MARK
-
-
-def test_it_undoes_what_a_failed_saving_has_saved_but_not_what_a_colleague_has(app: App, ebb: Command) -> None:
-    stack = torn_down_with_tables(app, "Halfway", 4)
-    run, file = write_script(ebb, stack.name), ebb.home / "restore-Halfway.sh"
-    saving = {"service": "s3", "action": "PutObject", "match": ["ebb/retained/", "Halfway/Table1"]}
-    rules = app.emulator.add_faults({**saving, "code": "AccessDenied", "status": 403, "forever": True})
-    assert "is not finished" in ebb.shell(run).err
-    app.emulator.remove_faults(rules)
-    ids = re.findall(r"Halfway-Table\d (\w+)$", file.read_text(), re.M)
-    assert [bool(word) for word in ebb("restore", stack.name, "--check", "saved", *ids).out.splitlines()] == [True, False, True, True]
-
-    assert ebb("save", stack.name, "Table2").code == 0
-    assert "cdkd has not imported" in ebb.shell(run).err and len(saved(ebb, stack)) == 4
-    finished = finish(app, ebb, stack, run)
-    assert finished.code == 0 and "saved it, too:\n  Halfway in us-east-1: Halfway-Table2\nTo see" in finished.out
-    assert [bool(word) for word in ebb("restore", stack.name, "--check", "saved", *ids).out.splitlines()] == [False, False, True, False]
 
 
 def test_it_imports_nothing_while_ebb_cannot_tell_that_the_saved_data_is_safe(app: App, ebb: Command) -> None:
@@ -245,39 +236,6 @@ def test_it_imports_nothing_while_ebb_cannot_tell_that_the_saved_data_is_safe(ap
         assert all("--dry-run" in call for call in calls(ebb))
     app.emulator.remove_faults(rules)
     assert "No data stays saved" in finish(app, ebb, stack, run).out
-
-
-def test_it_repeats_a_failed_saving_even_if_an_earlier_run_has_saved_the_data(app: App, ebb: Command) -> None:
-    stack = torn_down_with_tables(app, "Renewed", 1)
-    run = write_script(ebb, stack.name)
-    assert "cdkd has not imported" in ebb.shell(run).err
-    stack.write(version=14)
-    push_unchanged(app, stack)
-    assert ebb("save", stack.name, "Table0", "--undo", "--yes").code == 0
-    before = calls(ebb)
-    reading = {"service": "s3", "action": "GetBucketLifecycle"}
-    rules = app.emulator.add_faults({**reading, "code": "AccessDenied", "status": 403, "forever": True})
-    for _ in ("first run", "second run"):
-        assert "is not finished" in ebb.shell(run).err and calls(ebb) == before
-    app.emulator.remove_faults(rules)
-    assert "No data stays saved" in ebb.shell(run).out
-
-
-def test_it_spares_what_a_colleague_saves_while_it_saves_other_data_again(app: App, ebb: Command) -> None:
-    stack = torn_down_with_tables(app, "Racing", 2)
-    run, file = write_script(ebb, stack.name), ebb.home / "restore-Racing.sh"
-    assert "cdkd has not imported" in ebb.shell(run).err
-    stack.write(version=14)
-    push_unchanged(app, stack)
-    assert ebb("save", stack.name, "Table1", "--undo", "--yes").code == 0
-    # The script finds this program first. The colleague saves right before the script does.
-    wrapper = ebb.home / "node_modules/.bin/ebb"
-    wrapper.write_text(f'#!/bin/sh\ncase "$*" in *--undo*) ;; save*) {ebb.program} save Racing Table0 ;; esac\nexec {ebb.program} "$@"\n')
-    wrapper.chmod(0o755)
-    finished = ebb.shell(run)
-    assert finished.code == 0 and "saved it, too:\n  Racing in us-east-1: Racing-Table0\nTo see" in finished.out
-    ids = re.findall(r"Racing-Table\d (\w+)$", file.read_text(), re.M)
-    assert [bool(word) for word in ebb("restore", stack.name, "--check", "saved", *ids).out.splitlines()] == [True, False]
 
 
 def test_it_does_not_continue_after_a_later_teardown_has_left_another_table(app: App, ebb: Command) -> None:
@@ -354,22 +312,6 @@ def test_it_notes_its_progress_in_a_file_without_a_last_line_break(app: App, ebb
     file.write_text(file.read_text().rstrip())
     assert "No data stays saved" in ebb.shell(run).out
     assert "has succeeded already" in ebb.shell(run).out
-
-
-def test_it_saves_a_table_and_a_bucket_that_share_their_name(app, ebb):
-    stack = seed.StackBuilder(app.emulator, "Twins")
-    seed.table(stack, "Orders", deletionPolicy="Retain")
-    seed.bucket(stack, "Files", deletionPolicy="Retain")
-    table, name = stack.rows["Orders"], stack.physical("Files")
-    table["physicalId"] = table["properties"]["TableName"] = name
-    table["attributes"] = {"Arn": stack.client("dynamodb").create_table(**table["properties"])["TableDescription"]["TableArn"]}
-    stack.write(version=14)
-    assert ebb("destroy", stack.name, "--yes").code == 0
-    app.wait_for_keepers()
-    assert "cdkd has not imported" in ebb.shell(write_script(ebb, stack.name)).err
-    assert sorted(saved(ebb, stack)) == ["Twins/Files", "Twins/Orders"]
-    script = (ebb.home / "restore-Twins.sh").read_text()
-    assert " Files Files " in script and " Orders Orders " in script and script.count("\n# Saving: ") == 2
 
 
 def test_it_stops_at_an_old_log_group_and_its_delete_spares_a_newer_one(app, ebb):

@@ -63,7 +63,7 @@ def do_as_cdkd(app: App, stacks: list[seed.StackBuilder], arguments: list[str]) 
 
 
 def run_script(app: App, stacks: list[seed.StackBuilder], ebb: Command, file: str) -> None:
-    """Fails unless the script restores the stacks and undoes all its savings."""
+    """Fails unless the script restores the stacks and ends all its savings."""
     lines = []
     environment = ebb.having(EBB_PROGRAM=str(ebb.program)).environment()
     with subprocess.Popen(["sh", file, "--yes"], cwd=ebb.home, env=environment, stdout=subprocess.PIPE, text=True) as script:

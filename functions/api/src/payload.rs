@@ -201,6 +201,10 @@ pub enum KeeperRequest {
     Retain(crate::saving::RetainRequest),
     /// End such a choice.
     UndoRetain(crate::saving::UndoRequest),
+    /// Save the data that a restore script imports. Only an operator requests this and `EndRestore`.
+    SaveForRestore(crate::saving::RestoreRequest),
+    /// End that saving for the data that is imported and deployed.
+    EndRestore(crate::saving::RestoreRequest),
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

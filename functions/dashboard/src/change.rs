@@ -1,5 +1,5 @@
-//! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb save` and `ebb leftovers dismiss` on to the lock-keeper. So an operator
-//! needs no right to call the lock-keeper, whose other actions are for state machines.
+//! Passes `ebb keep`, `ebb release`, `ebb unlock`, `ebb save`, `ebb leftovers dismiss` and the steps of a restore script on to
+//! the lock-keeper. So an operator needs no right to call the lock-keeper, whose other actions are for state machines.
 
 use ebb_api::payload::KeeperRequest;
 use ebb_model::{Result, RunResult};
@@ -7,7 +7,8 @@ use ebb_service::overview::OverviewDeps;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-const ACTIONS: [&str; 6] = ["keep", "release", "force-unlock", "dismiss", "retain", "undo-retain"];
+const ACTIONS: [&str; 8] =
+    ["keep", "release", "force-unlock", "dismiss", "retain", "undo-retain", "save-for-restore", "end-restore"];
 
 /// Sends a change to the lock-keeper, and returns its answer. Refuses it if the function only shows, or the action is not
 /// allowed.

@@ -153,8 +153,8 @@ def _spares_a_later_saving(team: Team) -> None:
         _failure(preview.checkout)
     team.paste(f"ebb save {preview.pipeline.stacks['Data']} Orders")
     last = preview.checkout.run_script()
-    others = re.findall(r"saved it, too:\n  .*: (.*)\nTo see", last)
-    require(others == [preview.contents.physical("Data/Orders")], "the script must name the colleague's table, and no other", last)
+    stays = [set(names.split(", ")) for names in re.findall(r"needs:\n  Preview-5-Data: (.*)\nTo see", last)]
+    require(stays == [{"bucket Uploads", "table Orders"}], "the script must name the data that people have saved, and no other", last)
     preview.sweep()
     preview.tidy()
     preview.require_data({"Data/Orders: item"}, "that a colleague has saved during the restore")

@@ -1,6 +1,8 @@
-//! The requests of `ebb save`. The lock-keeper carries them out, because it can reach every account.
+//! The requests of `ebb save` and of a restore script. The lock-keeper carries them out, because it can reach every account.
 
 pub mod saved;
+
+use std::collections::BTreeMap;
 
 use ebb_model::request::saving::{Saving, UndoneData};
 use serde::{Deserialize, Serialize};
@@ -26,6 +28,23 @@ pub struct RetainAnswer {
     /// `None` if Ebb has not found the stack.
     pub region: Option<String>,
     pub saving: Saving,
+}
+
+/// A step of a restore script for one stack.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RestoreRequest {
+    pub place: Place,
+    pub stack: String,
+    pub region: String,
+    /// What to save: names in AWS, by their logical IDs in the import. The end of a restore has none.
+    pub imports: BTreeMap<String, String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EndRestoreAnswer {
+    /// Why the savings of the restore have not ended.
+    pub problem: Option<String>,
 }
 
 /// `ebb save --undo`.

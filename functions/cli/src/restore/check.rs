@@ -1,14 +1,17 @@
-//! `ebb restore --check`, with which a restore script learns how far it has come. Scripts that are written already rely on these
-//! words, outputs and exit codes.
+//! `ebb restore --check`, with which a restore script learns how far it has come, and makes sure that its data is saved for as
+//! long as it has to be. Scripts that are written already rely on these words, outputs and exit codes.
 
 use std::collections::BTreeMap;
 
+use ebb_api::query::Place;
 use ebb_engine::restore::ways_back::WaysBack;
 use ebb_model::{RunResult, text};
-use ebb_render::restore::check::other_data;
+use ebb_render::restore::check::{REPLACEABLE, other_data};
 use ebb_render::restore::{Restore, is_restored, missing_imports};
 use serde_json::json;
 
+use super::saving::RestoredStack;
+use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
 use crate::screen::Screen;
 
@@ -16,34 +19,36 @@ const WRITE_AGAIN: &str = "Delete the script, and write a new one";
 const MOST_NAMES: usize = 5;
 
 /// Runs the check `what` of a restore script, and returns 0 if it passes.
-pub(super) fn check(what: &str, values: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
+pub(super) async fn check(
+    what: &str,
+    values: &[String],
+    restore: &Restore<'_>,
+    place: &Place,
+    app: &App,
+    screen: &Screen,
+) -> Result<ExitCode> {
     match (what, values) {
         ("steps", [digest]) if *digest == restore.digest() => Ok(0),
         ("steps", [_]) => Err(Error::from_result(
             RunResult::Refused,
-            format!(
-                "since this script was written, someone has deployed a stack, or has saved or deleted its data. {WRITE_AGAIN}"
-            ),
+            format!("since this script was written, someone has deployed a stack, or has deleted its data. {WRITE_AGAIN}"),
         )),
         ("data", known) => same_data(known, restore),
         ("restored", imports) => restored(imports, restore),
         ("imported", imports) => imported(imports, restore, screen),
-        ("saved", ids @ [_, ..]) => saved(ids, restore, screen),
-        ("deployed", []) => deployed(restore),
+        ("saved", imports) => {
+            let mut data = wanted(imports)?;
+            data.retain(|logical_id, _| !logical_id.ends_with(REPLACEABLE));
+            RestoredStack { ways: known_stack(restore)?, place, app }.save(data, screen).await
+        }
+        ("deployed", []) => {
+            deployed(restore)?;
+            RestoredStack { ways: known_stack(restore)?, place, app }.end_saving(screen).await
+        }
         _ => Err(Error::invalid(
-            "--check takes `data WORD…`, `steps DIGEST`, `saved ID…`, `imported ID=NAME…`, `deployed` or `restored ID=NAME…`",
+            "--check takes `data WORD…`, `steps DIGEST`, `saved ID=NAME…`, `imported ID=NAME…`, `deployed` or `restored ID=NAME…`",
         )),
     }
-}
-
-/// Prints a line for each ID, with a word that changes whenever someone saves or dismisses that data. The line is empty if the data
-/// is not saved.
-fn saved(ids: &[String], restore: &Restore<'_>, screen: &Screen) -> Result<ExitCode> {
-    let why = "--check saved needs one stack that Ebb knows, and its --stack-region";
-    for id in ids {
-        screen.line(restore.saving(id).ok_or_else(|| Error::invalid(why))?);
-    }
-    Ok(0)
 }
 
 /// Fails if a teardown of the stack has left other data than the script has `known`.
@@ -77,12 +82,20 @@ fn only_stack<'a>(restore: &Restore<'a>) -> Result<Option<&'a WaysBack>> {
     Ok(restore.stacks.first().copied())
 }
 
+/// Returns the one stack of the restore, and fails if nothing is left of it.
+fn known_stack<'a>(restore: &Restore<'a>) -> Result<&'a WaysBack> {
+    let why = format!("nothing is left of {}. {WRITE_AGAIN}", restore.names.join(", "));
+    only_stack(restore)?.ok_or_else(|| Error::from_result(RunResult::StackNotFound, why))
+}
+
 /// Parses `ID=NAME` pairs into physical IDs by logical ID.
 fn wanted(imports: &[String]) -> Result<BTreeMap<String, String>> {
     let mut wanted = BTreeMap::new();
     for import in imports {
         let Some((logical, physical)) = import.split_once('=') else {
-            return Err(Error::invalid(format!("this --check takes a logical ID, = and a name in AWS, not {import}")));
+            return Err(Error::invalid(format!(
+                "this --check takes a logical ID, = and a name in AWS, not {import}. {WRITE_AGAIN}"
+            )));
         };
         wanted.insert(logical.to_owned(), physical.to_owned());
     }
@@ -102,14 +115,14 @@ fn imported(imports: &[String], restore: &Restore<'_>, screen: &Screen) -> Resul
 }
 
 /// Fails unless cdkd has deployed every stack of the restore.
-fn deployed(restore: &Restore<'_>) -> Result<ExitCode> {
+fn deployed(restore: &Restore<'_>) -> Result<()> {
     let mut undeployed = restore.undeployed();
     // A deployed stack has a state, so Ebb would have found it.
     if restore.stacks.is_empty() {
         undeployed.extend(restore.names.iter().map(String::as_str));
     }
     if undeployed.is_empty() {
-        return Ok(0);
+        return Ok(());
     }
     let names = undeployed.join(", ");
     Err(Error::from_result(

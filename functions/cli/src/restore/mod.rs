@@ -1,6 +1,7 @@
-//! `ebb restore`: writes the script that brings deleted stacks back. It changes nothing in AWS.
+//! `ebb restore`: writes the script that brings deleted stacks back. Writing it changes nothing in AWS.
 
 mod check;
+mod saving;
 
 use std::io::{ErrorKind, Write};
 
@@ -28,7 +29,7 @@ pub(crate) struct RestoreArgs {
     /// Context that your pipeline gives the CDK app. The script passes it to every command of cdkd
     #[arg(long, short, value_name = "KEY=VALUE", value_parser = context)]
     context: Vec<String>,
-    /// For the script's own checks: data, steps, saved, imported, deployed or restored, with their values. It writes no file
+    /// For the script's own use: data, steps, saved, imported, deployed or restored, with their values. It writes no file
     #[arg(long, value_name = "WHAT", num_args = 1.., conflicts_with = "context")]
     check: Vec<String>,
     #[command(flatten)]
@@ -66,7 +67,7 @@ pub(crate) async fn restore(args: &RestoreArgs, app: &App, screen: &Screen) -> R
     let ebb = Ebb { home: app.installation.account.clone(), region: Some(app.region.clone()), ..advice::ebb(&app.global) };
     let restore = Restore { stacks: found.iter().collect(), names: &args.stacks, ebb: &ebb, place: &request };
     if let Some((what, values)) = args.check.split_first() {
-        return check::check(what, values, &restore, screen);
+        return check::check(what, values, &restore, &place, app, screen).await;
     }
 
     let Some(script) = restore.script(&args.context) else {
@@ -129,7 +130,7 @@ fn file_name(stacks: &[String]) -> String {
     format!("{stem}.sh")
 }
 
-/// Writes the script, and fails if the file exists. An earlier script is the only one that knows what it has saved.
+/// Writes the script, and fails if the file exists. Someone may have edited an earlier script, or may still have to finish it.
 fn write_new(file: &str, script: &str) -> Result<()> {
     let written = std::fs::File::create_new(file).and_then(|mut new| new.write_all(script.as_bytes()));
     written.map_err(|why| match why.kind() {

@@ -11,11 +11,11 @@ use ebb_model::ResourceId;
 use ebb_model::cdkd::history::BUCKET;
 use ebb_model::cdkd::state::detached::has_detached_name;
 use ebb_model::log_groups::LOG_GROUP;
-use ebb_model::request::label::{ShortNames, is_argument};
+use ebb_model::request::label::ShortNames;
 
 use super::since::Since;
 use crate::leftovers::{Lives, Sort};
-use crate::restore::ways_back::{Comeback, LastPush, OldLogs, SavedForRestore, WithData};
+use crate::restore::ways_back::{Comeback, LastPush, OldLogs, WithData};
 use crate::stored::list::{Entry, Kind, LeftBy, Undeployed};
 
 pub struct LastLife<'a> {
@@ -69,7 +69,7 @@ impl<'a> LastLife<'a> {
         fits.then(|| (entry.origin().1.to_owned(), entry.physical_id.clone()))
     }
 
-    /// Returns how to deploy the stack again with its data: what to save, import and undo, and what does not come back. Returns
+    /// Returns how to deploy the stack again with its data: what to save and to import, and what does not come back. Returns
     /// `None` if the life has left no data, and nothing in the way that an import could take.
     pub fn with_data(&self) -> Option<WithData> {
         let own = self.own();
@@ -87,7 +87,6 @@ impl<'a> LastLife<'a> {
                 way.two_copies.extend(is_data.then(|| self.name_of(entry)));
             } else {
                 way.import.insert(entry.origin().1.to_owned(), entry.physical_id.clone());
-                way.undo.extend(needs_saving.then(|| name_to_undo(entry)));
                 way.has_saved |= entry.is_saved();
                 if !is_data && !is_item_of_pool(&entry.resource_type) {
                     way.replaceable.push(entry.origin().1.to_owned());
@@ -99,8 +98,9 @@ impl<'a> LastLife<'a> {
                     way.old_keys.extend(old_key(entry, &own).map(|key| (entry.physical_id.clone(), key)));
                 }
             }
-            if needs_saving {
+            if needs_saving && !self.is_in_import(entry) {
                 way.retain.push(self.name_to_retain(entry));
+                way.to_be_saved.push(self.name_of(entry));
             }
         }
         for entry in self.in_the_way() {
@@ -114,30 +114,11 @@ impl<'a> LastLife<'a> {
         Some(way)
     }
 
-    /// The data whose saving the `way` undoes.
-    pub fn undone(&self, way: &WithData, id_of: impl Fn(&Entry) -> String) -> Vec<SavedForRestore> {
-        let own = self.own();
-        let mut undone = Vec::new();
-        for entry in own.iter().filter(|entry| self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry))) {
-            let is_name_shared = own.iter().any(|other| other.id != entry.id && other.physical_id == entry.physical_id);
-            let to_undo = if is_name_shared { entry.origin().1.to_owned() } else { name_to_undo(entry) };
-            undone.push(SavedForRestore { id: id_of(entry), to_save: self.name_to_retain(entry), to_undo });
-        }
-        undone.retain(|data| way.retain.contains(&data.to_save));
-        undone
-    }
-
-    /// The data of the `way` that is saved after its undo.
-    pub fn stays_saved(&self, way: &WithData) -> Vec<String> {
-        let mut names = Vec::new();
-        for entry in self.own() {
-            let is_saved = entry.is_saved() || way.retain.contains(&self.name_to_retain(entry));
-            let is_undone = self.is_in_import(entry) && way.undo.contains(&name_to_undo(entry));
-            if is_saved && !is_undone {
-                names.push(self.name_of(entry));
-            }
-        }
-        names
+    /// The leftovers of this life that a person can save.
+    pub fn data(&self) -> Vec<&'a Entry> {
+        let mut data = self.own();
+        data.retain(|entry| entry.is_data_for_choices());
+        data
     }
 
     /// The imports of the `way` that have depended on something that is neither imported nor deployed.
@@ -261,13 +242,9 @@ impl<'a> LastLife<'a> {
         self.name_of(entry) + why
     }
 
-    /// Returns the name with which `ebb save` saves only this entry. A logical ID would also save the copies of other lives, for
-    /// good. The name of an entry ends with its import, but a restore may save its data again after that.
+    /// Returns the name with which `ebb save` saves only this entry. A logical ID would also save the copies of other lives.
     fn name_to_retain(&self, entry: &Entry) -> String {
         let has_namesake = self.has_new_copy(entry) || self.all.iter().any(|other| other.id == entry.id && other != entry);
-        if has_namesake && self.is_in_import(entry) && is_argument(&entry.physical_id) {
-            return entry.physical_id.clone();
-        }
         if has_namesake || !is_of_template(entry, self.stack) { entry.name_in_run() } else { entry.origin().1.to_owned() }
     }
 }
@@ -277,12 +254,6 @@ fn old_key(bucket: &Entry, life: &[&Entry]) -> Option<String> {
     let is_its_key =
         |entry: &&&Entry| ebb_catalog::is_kms_key(&entry.resource_type) && bucket.facts.needs.contains(&entry.physical_id);
     life.iter().find(is_its_key).map(|key| key.physical_id.clone())
-}
-
-/// Returns the entry's name for `ebb save --undo`: its physical ID, or else its logical ID.
-/// The name in AWS cannot mean other data. If `ebb` would misread it, the import has given the data its logical ID.
-fn name_to_undo(entry: &Entry) -> String {
-    if is_argument(&entry.physical_id) { entry.physical_id.clone() } else { entry.origin().1.to_owned() }
 }
 
 /// Whether the last template of the outermost stack had it. Only the ID of a replaced or half-created resource has an `@`.

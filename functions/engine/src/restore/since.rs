@@ -97,9 +97,14 @@ impl Since {
 
     /// For each of the `data` that is saved: its name for `ebb save --undo`, and that for people.
     pub fn saved_among(stack: &str, data: &[Node], spared: &Spared) -> BTreeMap<String, String> {
+        Since::names_of(stack, data, |node| spared.is_saved(&node.id))
+    }
+
+    /// For each of the `data` that `is_wanted`: its name for `ebb save --undo`, and that for people.
+    pub fn names_of(stack: &str, data: &[Node], is_wanted: impl Fn(&Node) -> bool) -> BTreeMap<String, String> {
         let names = ShortNames::among(stack, data.iter().map(|node| Named::new(&node.id, node.row.construct_path.as_deref())));
         let mut saved = BTreeMap::new();
-        for node in data.iter().filter(|node| spared.is_saved(&node.id)) {
+        for node in data.iter().filter(|node| is_wanted(node)) {
             let what = format!("{} {}", noun(&node.row.resource_type), names.short_name(stack, &node.id));
             saved.insert(Since::name_to_undo(stack, node).to_owned(), what);
         }

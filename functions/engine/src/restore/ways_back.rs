@@ -44,10 +44,8 @@ pub struct WaysBack {
 pub struct ForRestore {
     /// What the stack's state records today, by logical ID.
     pub recorded: BTreeMap<String, RecordedData>,
-    /// The data whose saving a restore undoes.
-    pub undone: Vec<SavedForRestore>,
-    /// For each piece of saved data, by its [ID](SavedForRestore::id): a digest that changes whenever someone saves or dismisses it.
-    pub savings: BTreeMap<String, String>,
+    /// The data that is saved today, and that the end of a restore leaves saved.
+    pub stays_saved: Vec<String>,
     /// The data that teardowns have left, of every life. An import does not take it off this list.
     pub listed: Vec<ListedData>,
     /// The data that is deleted. `None` if the records of the teardown are gone.
@@ -59,25 +57,14 @@ pub struct ForRestore {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ListedData {
-    /// The [ID](SavedForRestore::id) of the resource, which no teardown changes.
+    /// It stands for the resource, and no teardown or import changes it. A name would not do, because a table and a bucket
+    /// can share one.
     pub id: String,
     /// The key of its entry, which changes if a later teardown leaves the resource again.
     pub entry: String,
     /// Such as `table Orders (shop-orders)`.
     pub what: String,
     pub is_in_import: bool,
-}
-
-/// Data that is saved only during a restore.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct SavedForRestore {
-    /// It stands for the resource before and after its import. A name would not do, because a table and a bucket can share one.
-    pub id: String,
-    /// Its name for `ebb save`.
-    pub to_save: String,
-    /// Its name for `ebb save --undo`.
-    pub to_undo: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -143,12 +130,10 @@ pub struct WithData {
     /// When the life ended whose data this is.
     pub deleted_at: Instant,
     pub has_other_lives: bool,
-    /// For `ebb save`.
+    /// For `ebb save`: the data that is in no import, and is not saved yet.
     pub retain: Vec<String>,
     /// For `cdkd import`: the physical IDs, by logical ID.
     pub import: BTreeMap<String, String>,
-    /// For `ebb save --undo`: the physical IDs of what is both in `retain` and in `import`, unless it was saved before.
-    pub undo: Vec<String>,
     /// Whether the import has data that is saved already.
     pub has_saved: bool,
     /// The data whose logical ID the stack has deployed again.
@@ -162,8 +147,8 @@ pub struct WithData {
     pub restored: Vec<String>,
     /// The logical IDs of the imports that no one can save, such as a role. A sweep can delete them during the restore.
     pub replaceable: Vec<String>,
-    /// The data that is saved after the undo.
-    pub stays_saved: Vec<String>,
+    /// The data in `retain`, for people.
+    pub to_be_saved: Vec<String>,
     /// For each of `withOtherKey`: the ID of its old key, by the bucket's name in AWS.
     pub old_keys: BTreeMap<String, String>,
     /// The imports that have depended on a resource which is in no import. cdkd then records their properties unresolved, and may

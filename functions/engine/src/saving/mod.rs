@@ -7,6 +7,7 @@
 mod limits;
 mod names;
 mod past;
+mod restore;
 mod threats;
 mod undo;
 

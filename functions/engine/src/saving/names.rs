@@ -84,7 +84,8 @@ impl StackRecords {
     }
 
     /// Adds the data among the `candidates` in the history of `stack`, unless the list has it. From then on, that data and the
-    /// remnants of the states answer to the names of their constructs, as leftovers do. Call it after the states and the list are added.
+    /// remnants of the states answer to the names of their constructs, as leftovers do. Call it after the states and the list
+    /// are added.
     pub fn add_history(&mut self, stack: &str, candidates: Vec<Unrecorded>, gap: Option<String>) {
         self.gap = gap;
         for seen in candidates {
@@ -148,6 +149,14 @@ impl StackRecords {
             }
         }
         Ok(named)
+    }
+
+    /// Finds the data of a restore's `imports`. An import that is no data, or that Ebb does not know, needs no saving.
+    pub fn find_imports(&self, run: &Run, imports: &BTreeMap<String, String>) -> Result<NamedData> {
+        match &self.unread_list {
+            Some(error) => Err(error.clone()),
+            None => Ok(NamedData::from_imports(&run.key(), imports, &self.nodes, &self.entries)),
+        }
     }
 
     /// For each of the run's `retain_resources`: the data with that name that a state itself records, and not only a journal.

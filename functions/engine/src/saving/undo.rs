@@ -43,6 +43,28 @@ impl<'a> Choices<'a> {
         Choices { run, node, in_marks: Vec::new(), in_lists: Vec::new(), stays_saved }
     }
 
+    /// Returns the savings that restores of the run's stack have made of `node`, or `None` if there is none. `found` are all
+    /// entries of its marks, and `list` is that of its stack.
+    pub fn of_restore(run: &'a Run, node: &'a Node, found: Vec<FoundChoice>, list: &List) -> Option<Choices<'a>> {
+        let mut choices = Choices::new(run, node, None);
+        for one in found {
+            let holder = &one.holder;
+            if holder.is_for_restore && holder.is_of_stack(run) && holder.may_be(&node.row, &run.region) {
+                choices.in_marks.push(one);
+            } else if holder.kind.is_choice() || holder.is_unread() {
+                choices.stays_saved = Some(holder.why.clone());
+            }
+        }
+        if choices.in_marks.is_empty() {
+            return None;
+        }
+        // A teardown during the restore has listed the data as saved.
+        if choices.stays_saved.is_none() {
+            choices.add_entries(&run.key(), list, |entry| entry.is_saved() && !entry.dismissed && !entry.is_saved_only_in_list());
+        }
+        Some(choices)
+    }
+
     /// Says whether the undo has found a choice to end, in a mark or in a list.
     pub fn can_end(&self) -> bool {
         !self.in_marks.is_empty() || !self.in_lists.is_empty()
@@ -90,7 +112,12 @@ impl<'a> Choices<'a> {
     /// Notes the saved or dismissed entries of this list that mean the resource.
     /// A list has an entry until a run finds that a state records its resource again.
     pub fn add_list(&mut self, key: &StackKey, list: &List) {
-        let chosen = list.entries.iter().filter(|entry| entry.is_saved() || entry.dismissed);
+        self.add_entries(key, list, |entry| entry.is_saved() || entry.dismissed);
+    }
+
+    /// Notes those entries of this list that mean the resource, and whose choice `ends`.
+    fn add_entries(&mut self, key: &StackKey, list: &List, ends: impl Fn(&Entry) -> bool) {
+        let chosen = list.entries.iter().filter(|entry| ends(entry));
         let keys: Vec<String> = chosen.filter(|entry| self.is_listed_as(entry, key)).map(Entry::key).collect();
         if !keys.is_empty() {
             self.in_lists.push((key.clone(), keys));

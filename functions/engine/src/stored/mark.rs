@@ -13,7 +13,7 @@ use ebb_model::cdkd::identity::Hash;
 use ebb_model::{ProvisionedBy, json};
 use serde::{Deserialize, Serialize};
 
-pub(crate) const MARK_VERSION: u64 = 4;
+pub(crate) const MARK_VERSION: u64 = 5;
 
 // The stored form has these in place of a resource type. No resource has such a type, so an older Ebb takes none of them for a need.
 const RETAINED_DATA: &str = "Ebb::RetainedData";
@@ -78,6 +78,9 @@ pub struct Holder {
     /// For a need, this says that the holder lies in the marked network or container, which then stays in its state and does not
     /// become a leftover. For a request, it says that someone has saved the nested stack of the marked data.
     pub is_inside: bool,
+    /// For a request, this says that a restore script has saved the data, and ends that once it is imported and deployed. Before
+    /// version 5, a script's saving is that of a person.
+    pub(crate) is_for_restore: bool,
     /// In the mark of an alias, this has the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
     /// In the mark of an alias, this lists the regions in which the holder may use an alias of that name. Empty before version 4.

@@ -63,8 +63,6 @@ pub enum Check {
     Steps,
     /// Whether teardowns have left only the data with these words.
     Data,
-    /// Whether a deployment has succeeded since.
-    Deployed,
 }
 
 #[derive(Clone, Debug)]

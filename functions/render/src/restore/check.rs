@@ -3,7 +3,7 @@
 //!
 //! A script can be run weeks after it was written. So it has a word for each piece of data that was listed then, and each run stops
 //! if Ebb lists [other data](WaysBack::other_data) today. Only a teardown adds to that list, so no saving, import or deployment stops
-//! the script. Nor does a sweep that leaves the imported data again: the script has to continue, because only it can undo its savings.
+//! the script. Nor does a sweep that leaves the imported data again: the script then imports it once more.
 
 use std::collections::BTreeMap;
 
@@ -16,27 +16,19 @@ use super::{GUIDE, Restore};
 
 const DIGEST_LENGTH: usize = 12;
 /// It follows the logical ID of an import that is no data. If Ebb has deleted that resource, the deployment creates it again.
-pub(super) const REPLACEABLE: char = '?';
+pub const REPLACEABLE: char = '?';
 
 impl Restore<'_> {
     /// Returns a short digest of what the restore would do. It changes if a script of today would do something else. For example,
-    /// a colleague has saved a table meanwhile, and the older script would undo that.
+    /// a deployment has created a second copy of a table meanwhile, and the older script would try to import the first.
     pub fn digest(&self) -> String {
         let mut facts = Vec::new();
         for ways in self.coming() {
-            let choices = ways.with_data.as_ref().map(|way| json!([way.retain, way.import, way.undo, way.old_keys]));
+            let imports = ways.with_data.as_ref().map(|way| json!([way.import, way.old_keys]));
             let held_logs = Vec::from_iter(ways.held_logs.iter().map(|logs| &logs.name));
-            facts.push(json!([ways.account, ways.region, ways.stack, ways.comeback, choices, held_logs]));
+            facts.push(json!([ways.account, ways.region, ways.stack, ways.comeback, imports, held_logs]));
         }
         short_digest(&json!(facts))
-    }
-
-    /// A word that changes whenever someone saves or dismisses the data with this ID, and is empty if it is not saved. `None` unless
-    /// the restore has exactly one stack.
-    pub fn saving(&self, id: &str) -> Option<String> {
-        let [ways] = self.stacks[..] else { return None };
-        let digest = ways.for_restore.as_ref()?.savings.get(id);
-        Some(digest.map(|digest| short_digest(&json!(digest))).unwrap_or_default())
     }
 
     /// The stacks that no deployment has brought back yet.

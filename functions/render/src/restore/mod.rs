@@ -1,4 +1,4 @@
-//! The steps that restore deleted stacks with their data: save it, import it, deploy, and undo that saving. People and programs get
+//! The steps that restore deleted stacks with their data: save it, import it, deploy, and end that saving. People and programs get
 //! them as a [script](Restore::script). Ebb itself deploys nothing.
 
 pub mod check;
@@ -25,7 +25,6 @@ use super::view::{Entry, ProblemGroup, Way};
 use crate::command::{Ebb, Verb};
 
 pub(super) const GUIDE: &str = "docs/guide/get-a-stack-back.md";
-pub(super) const NO_UNDO: &str = "Saved data stays saved, because the parameter DenyOptions forbids an undo.";
 
 /// The stacks of one account that come back together.
 pub struct Restore<'a> {
@@ -62,8 +61,7 @@ impl<'a> Restore<'a> {
         self.has_data() || self.coming().iter().any(|ways| ways.comeback == Comeback::Undeployed)
     }
 
-    /// The commands that save the data. `None` if a name cannot be written into one. Nothing may then be imported, because it would
-    /// not be saved.
+    /// The commands that save the data which no import restores. `None` if a name cannot be written into one.
     fn all_saves(&self) -> Option<Vec<String>> {
         let mut saves = Vec::new();
         for ways in self.coming() {

@@ -5,7 +5,7 @@ use ebb_engine::restore::ways_back::{Comeback, WaysBack, WithData};
 use ebb_model::text;
 use serde::Serialize;
 
-use super::{GUIDE, NO_UNDO, Restore};
+use super::{GUIDE, Restore};
 use crate::restore::ways_back::listed;
 
 pub(super) const NO_REPLACEMENT: &str =
@@ -46,7 +46,8 @@ impl Restore<'_> {
             summary.stacks.push(self.label(ways));
             let way = ways.with_data.clone().unwrap_or_default();
             let empty = ways.for_restore.as_ref().and_then(|facts| facts.empty.clone()).unwrap_or_default();
-            let saved = [way.stays_saved, ways.saved.values().cloned().collect()].concat();
+            let saved_today = ways.for_restore.as_ref().map(|facts| facts.stays_saved.clone()).unwrap_or_default();
+            let saved = [saved_today, way.to_be_saved].concat();
             summary.with_data.extend(self.note_for_stack(ways, &way.restored));
             summary.empty.extend(self.note_for_stack(ways, &empty));
             summary.not_restored.extend(self.note_for_stack(ways, &way.not_restored));
@@ -57,11 +58,6 @@ impl Restore<'_> {
                 summary
                     .warnings
                     .push(format!("{lead}Ebb cannot tell what its teardown has deleted. All other data comes back empty."));
-            }
-            if ways.comeback == Comeback::Imported {
-                summary
-                    .warnings
-                    .push(format!("{lead}An earlier restore has begun. Only its own script undoes what it has saved."));
             }
         }
         summary
@@ -84,8 +80,7 @@ impl Restore<'_> {
         text::display(&if self.has_several_regions() { format!("{} in {}", ways.stack, ways.region) } else { ways.stack.clone() })
     }
 
-    /// Returns the warnings for each stack that comes back, for each one that is left out, and for an undo that `DenyOptions`
-    /// forbids.
+    /// Returns the warnings for each stack that comes back, and for each one that is left out.
     pub(super) fn warnings(&self) -> Vec<String> {
         let deploys = self.is_possible();
         let mut warnings = Vec::new();
@@ -98,10 +93,6 @@ impl Restore<'_> {
             } else if deploys && ways.comeback == Comeback::Unknown {
                 warnings.push(format!("{lead}It has a state, so it is left out. If it is deleted in part, name it, too."));
             }
-        }
-        let coming = self.coming();
-        if coming.iter().any(|ways| ways.is_undo_denied && ways.with_data.as_ref().is_some_and(|way| !way.retain.is_empty())) {
-            warnings.push(NO_UNDO.to_owned());
         }
         warnings
     }

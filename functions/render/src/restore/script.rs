@@ -1,17 +1,16 @@
 //! Writes the steps of a restore as a POSIX shell script for a person to read and to run.
 //!
 //! Each step can be repeated, and the script asks Ebb what is imported. So it notes little, at the end of its own file: that its
-//! checks have passed, how Ebb tells each of its savings from a later one, that all data is saved, and that it has finished.
+//! checks have passed, and that it has finished.
 //!
-//! People edit the script, so each import and each saving is a command on a line of its own, which they can delete.
+//! People edit the script, so each import is a command on a line of its own, which they can change or delete. The script saves the
+//! data of those lines.
 //!
 //! A name is either quoted or in a comment, where [`text::display`] has removed its line breaks.
 
 use std::collections::BTreeSet;
 
-use ebb_engine::restore::ways_back::{Comeback, SavedForRestore, WaysBack};
-use ebb_model::cdkd::state::Remnant;
-use ebb_model::request::{MAX_ID_BYTES, MAX_IDS};
+use ebb_engine::restore::ways_back::{Comeback, WaysBack};
 use ebb_model::{Request, text};
 
 use super::notes::NO_REPLACEMENT;
@@ -24,22 +23,21 @@ use crate::restore::ways_back::request_for_stack;
 
 const NO_PUSH: &str =
     "Until it has succeeded, do not let your pipeline deploy, and never run `cdkd rollback`: both can lose data.";
-const SAVED_BY_OTHERS: &str = r#"[ -z "$saved_by_others" ] || printf '%s\n' "This data stays saved, because someone else may have saved it, too:$saved_by_others""#;
 
 impl Restore<'_> {
     /// Returns the shell script that restores the stacks. `context` has the values of `-c`. `None` if there is nothing to deploy,
     /// or if a name cannot be written into a command.
     pub fn script(&self, context: &[String]) -> Option<String> {
-        if !self.is_possible() || self.all_saves().is_none() {
+        if !self.is_possible() {
             return None;
         }
+        let saves = String::from_iter(self.all_saves()?.iter().map(|command| format!("{command}\n")));
         let first = *self.coming().first()?;
         let summary = self.summary();
         let context = String::from_iter(context.iter().map(|value| format!(" -c {}", quoted_whole(value))));
 
         let mut stacks = Vec::new();
         let mut same_data = Vec::new();
-        let mut deployed = Vec::new();
         for ways in self.by_region().concat() {
             stacks.push(format!("set -- {} {}", quoted_whole(&ways.region), quoted_whole(&ways.stack)));
             for import in import_arguments(ways) {
@@ -47,7 +45,6 @@ impl Restore<'_> {
             }
             stacks.push(r#""$step" "$@""#.to_owned());
             same_data.push(self.check_of(ways, Check::Data, &known_data(ways)));
-            deployed.push(self.check_of(ways, Check::Deployed, &[]));
         }
         let mut deployments = Vec::new();
         for in_region in self.by_region() {
@@ -65,16 +62,13 @@ impl Restore<'_> {
             header = self.header(&summary),
             stacks = indented(&stacks, "  "),
             ebb_restore = self.ebb.write_at(Verb::Restore.alone(), &anywhere),
-            ebb_save = self.ebb.write_at(Verb::Save.alone(), &anywhere),
             import_flags = self.ebb.cdkd_flags(first) + &context,
             list_flags = self.ebb.profile_flag(&first.account) + &context,
             write_again = quoted_whole(&format!("  {again} -c KEY=VALUE")),
             deployments = indented(&deployments, "  "),
             same_data = same_data.join("\n"),
             checks = indented(&self.checks(), "    "),
-            savings = self.savings(),
-            saves = self.saves()?.join("\n"),
-            deployed = deployed.join("\n"),
+            saves = saves,
             ending = self.ending(&summary).join("\n"),
         ))
     }
@@ -114,38 +108,6 @@ impl Restore<'_> {
             lines.extend([String::new(), format!("Warning: {warning}")]);
         }
         Vec::from_iter(lines.iter().map(|line| format!("# {}", text::display(line)).trim_end().to_owned())).join("\n")
-    }
-
-    /// Returns the lines of the script's `for_each_saving`. They have a step for each request, and a line for each saving that the
-    /// script undoes later.
-    fn savings(&self) -> String {
-        let mut lines = String::new();
-        for ways in self.coming() {
-            let Some(facts) = &ways.for_restore else { continue };
-            for request in facts.undone.chunks(savings_per_request(ways, &facts.undone)) {
-                lines += &format!("  set -- {} {}\n", quoted_whole(&ways.region), quoted_whole(&ways.stack));
-                for data in request {
-                    let words = [&data.to_save, &data.to_undo, &data.id].map(String::clone);
-                    lines += &format!("  set -- \"$@\" {}\n", quoted_all(&words, " ", words.len()));
-                }
-                lines += "  \"$step\" \"$@\"\n";
-            }
-        }
-        lines
-    }
-
-    /// Returns the commands of step 2, which saves the data, or `None` if one cannot be printed. Data that no import restores
-    /// stays saved.
-    fn saves(&self) -> Option<Vec<String>> {
-        let mut lines = vec!["for_each_saving save".to_owned()];
-        for ways in self.coming() {
-            let mut lasting = ways.with_data.as_ref().map(|way| way.retain.clone()).unwrap_or_default();
-            lasting.retain(|name| {
-                ways.for_restore.as_ref().is_none_or(|facts| facts.undone.iter().all(|data| data.to_save != *name))
-            });
-            lines.extend(self.save(ways, &lasting)?);
-        }
-        Some(lines)
     }
 
     /// Returns the `ebb restore --check` with which the script asks Ebb about one stack.
@@ -192,18 +154,15 @@ impl Restore<'_> {
 
     /// Returns the script's last lines, which say what is restored and what stays saved, and check the keys of buckets.
     fn ending(&self, summary: &Summary) -> Vec<String> {
-        let mut said = vec![String::new(), format!("Restored {}. Your pipeline can deploy again.", summary.stacks.join(", "))];
-        if !summary.stays_saved.is_empty() {
-            said.push("This data stays saved, with the keys that it needs:".to_owned());
-            said.extend(summary.stays_saved.iter().map(|names| format!("  {names}")));
-        }
+        let restored = [String::new(), format!("Restored {}. Your pipeline can deploy again.", summary.stacks.join(", "))];
         let mut how = vec!["To see how to end that:".to_owned()];
         how.extend(self.names.iter().map(|name| format!("  {}", self.ebb.write_at(Verb::Leftovers.with_name(name), self.place))));
-        let mut how = format!("printf '%s\\n' {}", quoted_all(&how, " \\\n  ", 1));
-        if summary.stays_saved.is_empty() {
-            how = format!(r#"[ -z "$saved_by_others" ] && echo 'No data stays saved.' || {how}"#);
-        }
-        let mut lines = vec![format!("printf '%s\\n' {}", quoted_all(&said, " \\\n  ", 2)), SAVED_BY_OTHERS.to_owned(), how];
+        let mut lines = vec![
+            format!("printf '%s\\n' {}", quoted_all(&restored, " ", restored.len())),
+            r#"[ -z "$stays_saved" ] && echo 'No data stays saved.' ||"#.to_owned(),
+            r#"  printf '%s\n' "This data stays saved, with the keys that it needs:$stays_saved" \"#.to_owned(),
+            format!("    {}", quoted_all(&how, " \\\n    ", 1)),
+        ];
         for ways in self.coming() {
             lines.extend(self.checks_of_keys(ways));
         }
@@ -222,19 +181,6 @@ impl Restore<'_> {
         }
         lines
     }
-}
-
-/// Says how many of the stack's `savings` one `ebb save` or its undo takes. The limit of a request applies to the names, and also
-/// to the IDs that Ebb finds for them: the logical ID of the data, or that of its leftover.
-fn savings_per_request(ways: &WaysBack, savings: &[SavedForRestore]) -> usize {
-    let mut longest = 1;
-    for data in savings {
-        longest = longest.max(data.to_save.len()).max(data.to_undo.len());
-    }
-    for logical_id in ways.with_data.iter().flat_map(|way| way.import.keys()) {
-        longest = longest.max(logical_id.len()).max(Remnant::leftover_id(logical_id, "").len());
-    }
-    (MAX_ID_BYTES / longest).clamp(1, MAX_IDS)
 }
 
 /// Quotes all `words` for a shell, and joins them. The `first` words stand in one line, and the `separator` comes before each

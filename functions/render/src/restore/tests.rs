@@ -1,4 +1,4 @@
-use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, RecordedData, SavedForRestore, WithData};
+use ebb_engine::restore::ways_back::{ForRestore, ListedData, OldLogs, RecordedData, WithData};
 use ebb_model::{Instant, Request};
 use serde_json::json;
 
@@ -9,12 +9,11 @@ const HOME: &str = "123456789012";
 
 fn shop() -> WaysBack {
     let way = WithData {
-        retain: vec!["Orders".into(), "Db@0123456789abcdef".into()],
+        retain: vec!["Db@0123456789abcdef".into()],
         import: [("Orders".into(), "shop-orders".into()), ("UsersAdmins".into(), "us-east-1_Ab|admins".into())].into(),
-        undo: vec!["shop-orders".into()],
         restored: vec!["table Orders".into()],
         not_restored: vec!["snapshot Db".into()],
-        stays_saved: vec!["snapshot Db".into()],
+        to_be_saved: vec!["snapshot Db".into()],
         ..WithData::default()
     };
     WaysBack {
@@ -27,7 +26,6 @@ fn shop() -> WaysBack {
         with_data: Some(way),
         for_restore: Some(ForRestore {
             empty: Some(vec!["table Sessions".into()]),
-            undone: vec![SavedForRestore { id: "0a1b2c3d4e5f".into(), to_save: "Orders".into(), to_undo: "shop-orders".into() }],
             listed: vec![ListedData { id: "0a1b2c3d4e5f".into(), is_in_import: true, ..ListedData::default() }],
             ..ForRestore::default()
         }),
@@ -96,30 +94,10 @@ fn a_preview_names_a_stack_that_may_be_deleted_in_part() {
 }
 
 #[test]
-fn nothing_is_imported_that_no_command_can_save() {
+fn there_is_no_script_if_no_command_can_save_what_no_import_restores() {
     let mut odd = shop();
     odd.with_data.as_mut().unwrap().retain[0] = "Or\nders".into();
-    odd.for_restore.as_mut().unwrap().undone[0].to_save = "Or\nders".into();
     assert_eq!(script(&[odd]), None);
-}
-
-#[test]
-fn one_step_saves_as_much_as_a_request_takes() {
-    // The limit is for the names in AWS, the logical IDs, those of the leftovers with 18 further characters, or their number.
-    for (logical_length, physical_length, expected) in [(10, 255, 16), (255, 10, 16), (110, 10, 32), (10, 10, 100)] {
-        let mut ways = shop();
-        let (import, mut undone) = (&mut ways.with_data.as_mut().unwrap().import, Vec::new());
-        for n in 0..=expected {
-            let (logical, physical) = (format!("{n:0logical_length$}"), format!("{n:0physical_length$}"));
-            import.insert(logical, physical.clone());
-            undone.push(SavedForRestore { id: format!("id{n}"), to_save: physical.clone(), to_undo: physical });
-        }
-        ways.for_restore.as_mut().unwrap().undone = undone;
-        let script = script(&[ways]).unwrap();
-        let steps = script.split_once("for_each_saving() {").unwrap().1.split_once("\n}").unwrap().0;
-        let sizes = Vec::from_iter(steps.split_terminator(r#""$step" "$@""#).map(|step| step.matches(" id").count()));
-        assert_eq!(sizes, [expected, 1]);
-    }
 }
 
 #[test]
@@ -135,7 +113,7 @@ fn in_another_account_cdkd_never_takes_the_profile_of_ebb() {
 fn a_stack_without_leftovers_is_only_deployed() {
     let script = script(&[without_data("Shop-Api")]).unwrap();
     assert!(script.contains("cdkd deploy Shop-Api"), "{script}");
-    assert!(!script.contains("\nebb save") && script.contains("for_each_saving() {\n  step=$1\n}"), "{script}");
+    assert!(!script.contains("\nebb save"), "{script}");
 }
 
 #[test]
@@ -167,13 +145,13 @@ fn an_unknown_teardown_is_not_taken_for_one_that_has_deleted_nothing() {
 }
 
 #[test]
-fn the_digest_changes_if_someone_saves_data_or_deploys_a_stack() {
+fn the_digest_changes_if_the_imports_do_or_someone_deploys_a_stack() {
     let digest = |stacks: &[WaysBack]| with_restore(stacks, |restore| restore.digest());
-    let mut saved = shop();
-    saved.with_data.as_mut().unwrap().undo.clear();
+    let mut fewer = shop();
+    fewer.with_data.as_mut().unwrap().import.remove("Orders");
     let api = without_data("Shop-Api");
     let before = digest(&[shop(), api.clone()]);
-    assert_ne!(digest(&[saved, api.clone()]), before);
+    assert_ne!(digest(&[fewer, api.clone()]), before);
     assert_ne!(digest(&[shop(), WaysBack { comeback: Comeback::Deployed, ..api.clone() }]), before);
     assert_eq!(digest(&[shop(), WaysBack { old_logs: logs("/aws/lambda/api", None), ..api }]), before);
 }

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::deps::KeeperDeps;
 use crate::lock::{force_unlock, renew};
-use crate::saving::undo;
+use crate::saving::{restore, undo};
 use crate::{keeps, saving};
 
 /// Checks the protocol number of a payload of Lambda, and answers it. A renewal of another protocol tells the keeper to end.
@@ -40,6 +40,8 @@ pub async fn handle(request: KeeperRequest, deps: &KeeperDeps) -> Result<Value, 
         KeeperRequest::Dismiss(request) => write(&keeps::dismiss(&request, deps).await?),
         KeeperRequest::Retain(request) => write(&Box::pin(saving::retain(&request, deps)).await?),
         KeeperRequest::UndoRetain(request) => write(&Box::pin(undo::undo(&request, deps)).await?),
+        KeeperRequest::SaveForRestore(request) => write(&Box::pin(restore::save(&request, deps)).await?),
+        KeeperRequest::EndRestore(request) => write(&Box::pin(restore::end(&request, deps)).await?),
         KeeperRequest::Release(request) => write(&keeps::release(&request, deps).await?),
     }
 }

@@ -1,13 +1,13 @@
 //! What only `ebb restore` needs to know. It costs several reads, which a list of leftovers does without.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ebb_engine::leftovers::{Lives, Sort};
 use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::migrate;
 use ebb_engine::restore::last_life::LastLife;
 use ebb_engine::restore::since::Since;
-use ebb_engine::restore::ways_back::{ForRestore, ListedData, WaysBack};
+use ebb_engine::restore::ways_back::{Comeback, ForRestore, ListedData, WaysBack};
 use ebb_engine::stored::list::{Entry, Kind, List};
 use ebb_engine::stored::mark::Holder;
 use ebb_model::{Bucket, Instant, Result, Run, text};
@@ -30,11 +30,8 @@ pub(super) async fn add_facts(
 ) -> Result<()> {
     let key = run.key();
     let mut facts = ForRestore { recorded: since.recorded(&run.stack), ..ForRestore::default() };
-    facts.savings = savings(since, left, bucket, run).await?;
+    facts.stays_saved = stays_saved(ways.comeback, life, since, bucket, run).await?;
     facts.listed = listed_data(ways, life, list, run);
-    if let Some(way) = &ways.with_data {
-        facts.undone = life.undone(way, |entry| id_of(&MarkPaths::in_stack(&key).leftover(entry)));
-    }
     let ids = Events::teardowns_since_deployment(bucket, &key).await?;
     let mut teardowns = Vec::new();
     for id in &ids {
@@ -76,17 +73,33 @@ fn listed_data(ways: &WaysBack, life: &LastLife<'_>, list: &List, run: &Run) -> 
     listed
 }
 
-/// Returns a digest of the choices in each mark of the stack's data, by `id_of` the mark. Marks without a choice are left out.
-async fn savings(since: &Since, left: &[Entry], bucket: &dyn Bucket, run: &Run) -> Result<BTreeMap<String, String>> {
-    let mut marks = BTreeSet::from_iter(since.data().iter().map(|node| MarkPaths::in_run(run).resource(node)));
-    marks.extend(
-        left.iter().filter(|entry| entry.is_data_for_choices()).map(|entry| MarkPaths::in_stack(&run.key()).leftover(entry)),
-    );
-    let mut savings = BTreeMap::new();
-    for (mark, holders) in ListedMarks::read(bucket).await?.holders(bucket, marks).await? {
-        savings.extend(Holder::digest_of_choices(&holders).map(|digest| (id_of(&mark), digest)));
+/// Names the saved data that the end of a restore leaves saved: what a person has saved, and what a restore has saved for a stack
+/// that was then deployed without it.
+async fn stays_saved(
+    comeback: Comeback,
+    life: &LastLife<'_>,
+    since: &Since,
+    bucket: &dyn Bucket,
+    run: &Run,
+) -> Result<Vec<String>> {
+    let (paths, left, deployed) = (MarkPaths::in_run(run), life.data(), since.data());
+    let mut wanted = BTreeSet::from_iter(left.iter().map(|entry| paths.leftover(entry)));
+    wanted.extend(deployed.iter().map(|node| paths.resource(node)));
+    let marks = ListedMarks::read(bucket).await?.holders(bucket, wanted).await?;
+    let holders = |path: String| marks.get(&path).map(Vec::as_slice).unwrap_or_default();
+
+    let mut names = Vec::new();
+    for entry in left {
+        // Backups have the name of their resource, and so would find its mark.
+        let holders = if entry.needs_mark() { holders(paths.leftover(entry)) } else { &[] };
+        let is_left_out = comeback == Comeback::Deployed && entry.is_saved_among(holders, &run.region);
+        if is_left_out || entry.is_saved_only_in_list() || holders.iter().any(Holder::is_of_person) {
+            names.push(life.name_of(entry));
+        }
     }
-    Ok(savings)
+    let of_people = Since::names_of(&run.stack, &deployed, |node| holders(paths.resource(node)).iter().any(Holder::is_of_person));
+    names.extend(of_people.into_values());
+    Ok(names)
 }
 
 /// Returns a short ID for a resource: the start of the digest of its mark's path. A resource has the same mark before and after

@@ -69,11 +69,7 @@ impl Forecaster<'_> {
         let is_undo_denied = self.guardrails.denies_option(RequestOption::ConfirmResources.field());
         let mut with_data = life.with_data();
         if let Some(way) = &mut with_data {
-            spare_earlier_choices(way, bucket, run, left).await?;
-            if is_undo_denied {
-                way.undo.clear();
-            }
-            way.stays_saved = life.stays_saved(way);
+            way.has_saved = way.has_saved || has_choice_in_marks(way, bucket, run, left).await?;
         }
         let Run { stack, region, account, prefix, .. } = run.clone();
         let mut ways = WaysBack {
@@ -102,26 +98,17 @@ impl Forecaster<'_> {
     }
 }
 
-/// Takes out of the way's `undo` the data that someone may have saved before. An undo ends all choices for its resource. The
-/// first step still saves such data, because the choice may be for a namesake. The marks decide, because the list lacks a choice
-/// that was made during the teardown, or in another stack.
-async fn spare_earlier_choices(way: &mut WithData, bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<()> {
-    let key = run.key();
-    let paths = MarkPaths::in_stack(&key);
-    let undone = Vec::from_iter(left.iter().filter(|entry| entry.is_data_for_choices() && way.undo.contains(&entry.physical_id)));
-    if undone.is_empty() {
-        return Ok(());
+/// Says whether a mark has a choice for one of the way's imports. The list lacks a choice that was made during the teardown, or in
+/// another stack.
+async fn has_choice_in_marks(way: &WithData, bucket: &dyn Bucket, run: &Run, left: &[Entry]) -> Result<bool> {
+    let is_imported =
+        |entry: &&Entry| entry.is_data_for_choices() && way.import.get(entry.origin().1) == Some(&entry.physical_id);
+    let paths = BTreeSet::from_iter(left.iter().filter(is_imported).map(|entry| MarkPaths::in_run(run).leftover(entry)));
+    if paths.is_empty() {
+        return Ok(false);
     }
-    let wanted = undone.iter().map(|entry| paths.leftover(entry)).collect();
-    let marks = ListedMarks::read(bucket).await?.holders(bucket, wanted).await?;
-    for entry in undone {
-        let mut holders = marks.get(&paths.leftover(entry)).into_iter().flatten();
-        if holders.any(|holder| holder.kind.is_choice() || holder.is_unread()) {
-            way.undo.retain(|id| *id != entry.physical_id);
-            way.has_saved = true;
-        }
-    }
-    Ok(())
+    let marks = ListedMarks::read(bucket).await?.holders(bucket, paths).await?;
+    Ok(marks.values().flatten().any(|holder| holder.kind.is_choice() || holder.is_unread()))
 }
 
 /// Reads what has happened since the teardown: the stack's present states, and the events of its deployments.

@@ -1,5 +1,6 @@
 //! `retain`: saves data without a teardown. It deletes nothing, so no guardrail of a stack applies to it.
 
+pub(crate) mod restore;
 pub(crate) mod undo;
 
 use ebb_api::saving::{RetainAnswer, RetainRequest};

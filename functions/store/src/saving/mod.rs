@@ -4,6 +4,7 @@ mod deployed;
 mod history;
 mod overview;
 mod records;
+mod restore;
 mod running;
 mod undo;
 
@@ -33,11 +34,12 @@ pub struct Saver<'a> {
     pub ignored: &'a IgnoredPrefixes,
 }
 
-/// The data that a run's `retain_resources` names, before anything is written.
+/// The data that a request wants to save, before anything is written.
 pub struct Wish {
     run: Run,
     records: StackRecords,
     pub named: NamedData,
+    is_for_restore: bool,
 }
 
 impl Wish {
@@ -50,7 +52,14 @@ impl Wish {
             Box::pin(history::add(bucket, run, &mut records)).await?;
         }
         let named = if run.retain_resources.is_empty() { records.deployed_data() } else { records.find(run, among)? };
-        Ok(Wish { run: run.clone(), records, named })
+        Ok(Wish { run: run.clone(), records, named, is_for_restore: false })
+    }
+
+    /// Reads the stack's records, and finds the data of a restore's `imports`, which are names in AWS by logical ID.
+    pub async fn for_restore(bucket: &dyn Bucket, run: &Run, imports: &BTreeMap<String, String>) -> Result<Wish> {
+        let records = read(bucket, run).await?;
+        let named = records.find_imports(run, imports)?;
+        Ok(Wish { run: run.clone(), records, named, is_for_restore: true })
     }
 
     /// The answer if nothing is written.
@@ -64,7 +73,7 @@ impl Saver<'_> {
     /// Writes the choices that save the data and its keys, and returns them with the risks of running teardowns. It is safe to
     /// repeat. A new request dates the choice anew, and so covers a table that someone has restored since the last one.
     pub async fn save(self, wish: &Wish) -> Result<Saving> {
-        let Wish { run, records, named } = wish;
+        let Wish { run, records, named, is_for_restore } = wish;
         let chosen = records.describe(run, named);
         if chosen.is_empty() {
             return Ok(wish.unsaved());
@@ -73,14 +82,15 @@ impl Saver<'_> {
         let paths = MarkPaths::in_run(run);
         let mut choices = Vec::new();
         for node in named.nodes.iter().chain(named.past.iter().map(|past| &past.node)) {
-            choices.push((paths.resource(node), Holder::saved(run, node)));
+            let saving = Holder::saved(run, node);
+            choices.push((paths.resource(node), if *is_for_restore { saving.for_restore() } else { saving }));
         }
         let inside = saved.nodes.iter().filter(|node| !node.row.is_nested_stack());
         for node in inside.filter(|node| named.nodes.iter().all(|one| one.id != node.id)) {
             choices.push((paths.resource(node), Holder::saved_with_its_stack(run, node)));
         }
         self.add_choices(choices).await?;
-        self.save_leftovers(run, &named.entries).await?;
+        self.save_leftovers(wish).await?;
         for (key, holders) in records.key_holders(run, &saved) {
             marks::change(self.bucket, self.clock, &needed_key(&key), |mark| holders.iter().for_each(|holder| mark.note(holder)))
                 .await?;
@@ -103,10 +113,10 @@ impl Saver<'_> {
         Ok(records.still_has(named))
     }
 
-    /// Marks these leftovers as saved, and then records that in their list. The marks come first: they count in every list and
+    /// Marks the named leftovers as saved, and then records that in their list. The marks come first: they count in every list and
     /// for every later deployment.
-    async fn save_leftovers(self, run: &Run, entries: &[Entry]) -> Result<()> {
-        let key = &run.key();
+    async fn save_leftovers(self, Wish { run, named, is_for_restore, .. }: &Wish) -> Result<()> {
+        let (key, entries) = (&run.key(), &named.entries);
         if entries.is_empty() {
             return Ok(());
         }
@@ -114,9 +124,15 @@ impl Saver<'_> {
         marks::write(self.bucket, self.clock, vec![changes::for_needs_of_chosen(key, &marked)]).await?;
         let mut choices = Vec::new();
         for entry in marked {
-            choices.push((MarkPaths::in_stack(key).leftover(entry), Holder::saved_leftover(run, entry)));
+            let saving =
+                if *is_for_restore { Holder::leftover_for_restore(run, entry) } else { Holder::saved_leftover(run, entry) };
+            choices.push((MarkPaths::in_stack(key).leftover(entry), saving));
         }
         self.add_choices(choices).await?;
+        // A list cannot say whose saving it has.
+        if *is_for_restore {
+            return Ok(());
+        }
         Ok(leftovers::change(self.bucket, self.clock, &key.leftovers(), |list| list.save(entries)).await?)
     }
 

@@ -117,7 +117,7 @@ impl Saver<'_> {
     }
 
     /// Returns every holder in the marks of `node`, each with the key of its mark.
-    async fn holders_of(self, run: &Run, node: &Node) -> Result<Vec<FoundChoice>> {
+    pub(super) async fn holders_of(self, run: &Run, node: &Node) -> Result<Vec<FoundChoice>> {
         let mut found = Vec::new();
         for path in MarkPaths::in_run(run).all_for(node) {
             for holder in marks::holders(self.bucket, &path).await? {
@@ -129,7 +129,7 @@ impl Saver<'_> {
 
     /// Takes the saved stores out of the marks of their items, as holders. An earlier teardown has marked the items of a
     /// saved store. While the store is saved, they stay without those marks, too.
-    async fn free_items(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
+    pub(super) async fn free_items(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
         let stacks: BTreeSet<&str> = all.iter().map(|choices| choices.node.stack.as_str()).collect();
         for stack in stacks {
             let state = state_file::read_written(self.bucket, &run.key().sibling(stack)).await?;
@@ -152,7 +152,7 @@ impl Saver<'_> {
 
     /// Removes the choices from the lists of leftovers, and then from the marks. It changes each object once. The mark of a
     /// nested stack changes after those of its data, so that a failure leaves the whole stack saved.
-    async fn end(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
+    pub(super) async fn end(self, run: &Run, all: &[Choices<'_>]) -> Result<()> {
         let mut by_list: BTreeMap<String, Vec<String>> = BTreeMap::new();
         let mut by_mark: BTreeMap<&str, Vec<&Holder>> = BTreeMap::new();
         let mut of_named = BTreeSet::new();

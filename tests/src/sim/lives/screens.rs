@@ -38,10 +38,19 @@ fn place_of(stack: &str) -> Place {
     Place { prefix: Some(key_of(stack).prefix), ..Place::default() }
 }
 
-/// All that a restore script does before it needs cdkd.
-fn saving_of_script(ways: &WaysBack, ebb: &Ebb, request: &Value) -> Option<NextCommand> {
-    let way = ways.with_data.as_ref().filter(|way| !way.retain.is_empty())?;
-    ebb.advise("The script saves the data", Verb::Save.alone().names(&way.retain), &Request::from_json(request))
+/// Saves the data that a restore script saves before it needs cdkd.
+fn saving_of_script(ways: &WaysBack, entries: &[&Entry], ebb: &Ebb, request: &Value) -> Option<NextCommand> {
+    let way = ways.with_data.as_ref()?;
+    let mut names = way.retain.clone();
+    for entry in entries.iter().filter(|entry| entry.is_data_for_choices() && entry.needs_mark() && !entry.is_saved()) {
+        if way.import.get(entry.origin().1) == Some(&entry.physical_id) {
+            names.push(entry.name_in_run());
+        }
+    }
+    if names.is_empty() {
+        return None;
+    }
+    ebb.advise("The script saves the data", Verb::Save.alone().names(&names), &Request::from_json(request))
 }
 
 /// The stacks that a command names, each as `prefix/Name`.
@@ -123,18 +132,18 @@ impl Story {
         let request = json!({"stack": key.stack, "region": HOME, "prefix": key.prefix});
         let mut commands = Vec::new();
         let ebb = Ebb { in_terminal: None, ..terminal() };
+        let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
         for ways in &answer.ways_back {
             for way in ways_back_in_words(ways, &ebb, &Request::from_json(&request)).into_iter().flat_map(|group| group.ways) {
                 for command in way.commands.iter().flat_map(|command| command.split(" && ")) {
                     if command.starts_with("ebb restore") {
-                        commands.extend(saving_of_script(ways, &ebb, &request));
+                        commands.extend(saving_of_script(ways, &entries, &ebb, &request));
                     } else if command.starts_with("ebb ") {
                         commands.push(NextCommand { effect: way.effect.clone(), command: command.to_owned() });
                     }
                 }
             }
         }
-        let entries: Vec<&Entry> = answer.leftovers.iter().map(|left| &left.entry).collect();
         for call in StuckLeftover::all_in_list(&key.stack_ref(), entries) {
             commands.extend(commands_for_stuck(&call, &terminal(), &Request::from_json(&request)));
         }

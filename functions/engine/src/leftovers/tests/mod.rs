@@ -319,7 +319,7 @@ fn the_log_group_of_a_function_blocks_todays_cdkd_only_if_the_function_has_a_fix
 fn each_save_of_a_leftover_is_a_new_choice() {
     let mut list = List::default();
     list.apply(&table("1", "Retain", json!([])), Instant::EPOCH + days(1));
-    let digest = |run_id| Holder::digest_of_choices(&[Holder::saved_leftover(&run(run_id), &list.entries[0])]).unwrap();
-    assert_eq!(digest("2"), digest("2"));
-    assert_ne!(digest("2"), digest("3"));
+    let saving = |run_id| Holder::saved_leftover(&run(run_id), &list.entries[0]);
+    assert_eq!(saving("2"), saving("2"));
+    assert_ne!(saving("2"), saving("3"));
 }

@@ -7,7 +7,7 @@ use ebb_model::cdkd::identity::Hash;
 use ebb_model::cdkd::state::detached::may_be_detached;
 use ebb_model::id::execution::run_id;
 use ebb_model::id::nesting;
-use ebb_model::{ResourceId, Run, StackKey, text};
+use ebb_model::{ResourceId, Run, StackKey};
 
 use super::{Chosen, Meaning};
 use crate::Node;
@@ -45,24 +45,13 @@ impl Holder {
 
     /// Makes the entry which says that someone has saved the leftover `entry` in the list of `run`.
     pub fn saved_leftover(run: &Run, entry: &Entry) -> Holder {
-        // With the new run ID, each save writes the mark again. A restore script then sees that the saving is not its own any more.
+        // The run ID dates the saving, so that a running teardown notices it.
         Holder {
             kind: HolderKind::Request,
             why: SAVED.to_owned(),
             run_id: run.run_id.clone(),
             ..Holder::dismissal(&run.key(), entry)
         }
-    }
-
-    /// Returns a digest of the choices among the entries of a mark, or `None` if there is none. Each save writes its own run ID
-    /// into its entry, so the digest also changes if someone saves what is saved already.
-    pub fn digest_of_choices(holders: &[Holder]) -> Option<String> {
-        let mut choices = Vec::new();
-        for holder in holders.iter().filter(|holder| holder.kind.is_choice() || holder.is_unread) {
-            choices.push(format!("{:?} {} {}", holder.kind, holder.id, holder.run_id));
-        }
-        choices.sort();
-        (!choices.is_empty()).then(|| text::digest(choices.join("\n").as_bytes()))
     }
 
     /// Returns the stack that had the resource when the choice was made. `None` in version 1.

@@ -7,10 +7,11 @@ use ebb_api::tone::Tone;
 use ebb_engine::restore::ways_back::{Comeback, LastPush, WaysBack, WithoutData};
 use ebb_model::{Request, text};
 
-use super::{NO_UNDO, Restore};
+use super::Restore;
 use crate::command::{Ebb, Flag, NextCommand, Verb};
 use crate::view::{Entry, ProblemGroup, Way, said};
 
+const NO_UNDO: &str = "Saved data stays saved, because the parameter DenyOptions forbids an undo.";
 const MORE_NAMES: &str = "A failed deployment may have left more names";
 
 /// Returns the ways back of one deleted stack, with their commands. `request` says where the stack is.

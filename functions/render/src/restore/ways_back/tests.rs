@@ -9,12 +9,7 @@ use crate::restore::ways_back::{all_ways_back_in_words, ways_back_in_words};
 const HOME: &str = "123456789012";
 
 fn stack(name: &str, comeback: Comeback, tables: &[String]) -> WaysBack {
-    let way = WithData {
-        retain: tables.to_vec(),
-        import: tables.iter().map(|id| (id.clone(), id.to_lowercase())).collect(),
-        undo: tables.iter().map(|id| id.to_lowercase()).collect(),
-        ..WithData::default()
-    };
+    let way = WithData { import: tables.iter().map(|id| (id.clone(), id.to_lowercase())).collect(), ..WithData::default() };
     WaysBack {
         stack: name.to_owned(),
         region: "us-east-1".to_owned(),

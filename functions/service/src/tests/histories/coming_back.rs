@@ -16,7 +16,7 @@ use crate::tests::scene::{deploy, row};
 const BUCKET: &str = "AWS::S3::Bucket";
 
 /// The preview after its teardown, and the push that is still to come.
-async fn swept() -> (Preview, RecordedHistory) {
+pub(super) async fn swept() -> (Preview, RecordedHistory) {
     let [life, push] = RecordedHistory::read("name-taken").unwrap().around_destroy();
     let mut preview = Preview::from_history(life).await;
     preview.tear_down(json!({})).await;
@@ -29,7 +29,7 @@ fn replace(history: &mut RecordedHistory, old: &str, new: &str) {
 }
 
 impl Preview {
-    async fn change_list(&self, change: impl FnOnce(&mut List)) {
+    pub(super) async fn change_list(&self, change: impl FnOnce(&mut List)) {
         let mut list = leftovers::read(&self.fixture.bucket.memory, &self.key()).await.unwrap();
         change(&mut list);
         self.fixture.bucket.memory.raw_put(&self.key().leftovers(), json!(list).to_string());
@@ -40,7 +40,7 @@ impl Preview {
         self.fixture.wait(push.ended_at() + Duration::from_secs(10) - self.fixture.deps.services.clock.now()).await;
     }
 
-    async fn ways_back(&self) -> WaysBack {
+    pub(super) async fn ways_back(&self) -> WaysBack {
         self.ways_back_in(&self.fixture).await
     }
 
@@ -62,7 +62,7 @@ impl Preview {
     }
 
     /// Gives the stack a state that has only this retained table, under the logical ID of the `old` one.
-    fn record_table(&mut self, old: &Entry, name: &str) {
+    pub(super) fn record_table(&mut self, old: &Entry, name: &str) {
         let mut table = row(TABLE, name, json!({"TableName": name}), &[]);
         table["deletionPolicy"] = "Retain".into();
         deploy(&self.fixture, &self.stack, json!({old.origin().1: table}));
@@ -98,7 +98,7 @@ async fn both_ways_back_are_the_same_before_the_push_after_it_and_after_its_tear
             first.iter().map(|it| (it.origin().1.to_owned(), it.physical_id.clone())).collect(),
             "{steps}"
         );
-        assert_eq!((with_data.retain.len(), with_data.has_other_lives, with_data.deleted_at), (3, false, first[0].left_at));
+        assert_eq!((with_data.retain.len(), with_data.has_other_lives, with_data.deleted_at), (0, false, first[0].left_at));
         assert_eq!(ways.last_push == LastPush::RolledBack, steps == 1);
         assert_eq!(with_data.with_other_key, if steps > 0 { vec!["bucket Uploads"] } else { vec![] }, "{steps}");
         let keys = if steps > 1 { "key Key (2 copies)" } else { "key Key" };
@@ -347,7 +347,7 @@ async fn a_saved_bucket_with_delete_has_a_warning_and_no_import_after_a_rollback
     preview.change_list(save).await;
     let before = preview.ways_back().await;
     assert_eq!(before.exposed, ["bucket Uploads"]);
-    assert_eq!(before.with_data.map(|way| (way.import.len(), way.undo.len())), Some((3, 2)));
+    assert_eq!(before.with_data.map(|way| (way.import.len(), way.has_saved)), Some((3, true)));
     preview.pushed(&push).await;
     let after = preview.ways_back().await;
     assert_eq!((after.deleted_since, after.with_data.unwrap().import.len()), (before.exposed, 2));
@@ -364,14 +364,14 @@ async fn an_old_custom_resource_is_no_data_of_another_life() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_undo_spares_a_choice_that_only_the_mark_has() {
+async fn a_choice_that_only_the_mark_has_is_said_to_stay() {
     let (preview, _) = swept().await;
     let unchosen = preview.list().await;
     preview.dismiss(TABLE).await;
     preview.change_list(|list| list.entries = unchosen).await;
-    let way = preview.ways_back().await.with_data.unwrap();
-    assert_eq!((way.retain.len(), way.undo.len(), way.has_saved), (3, 2, true));
-    assert!(!way.undo.contains(&preview.entry(TABLE).await.physical_id));
+    let ways = preview.ways_back().await;
+    assert!(ways.with_data.unwrap().has_saved);
+    assert_eq!(ways.for_restore.unwrap().stays_saved, ["table Legacy"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -379,7 +379,6 @@ async fn no_undo_is_offered_that_the_installation_refuses() {
     let (preview, _) = swept().await;
     let ways = preview.ways_back_in(&Fixture::with(&[("EBB_DENY_OPTIONS", "confirmResources")])).await;
     assert!(ways.is_undo_denied);
-    assert_eq!(ways.with_data.map(|way| (way.retain.len(), way.undo.len())), Some((3, 0)));
 }
 
 #[tokio::test(start_paused = true)]

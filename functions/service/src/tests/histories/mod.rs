@@ -6,6 +6,7 @@ mod entries;
 mod failed_deployments;
 mod made_within;
 mod many_pushes;
+mod restoring;
 mod rule;
 mod saved_buckets;
 mod saving;

@@ -228,6 +228,15 @@ fn a_stored_mark_of_version_4_opens_whole() {
     assert!(!mark.holders[0].needs_key(KEY, "eu-west-1") && mark.holders[2].is_only_for_use());
 }
 
+#[test]
+fn a_stored_mark_of_version_5_opens_whole() {
+    let body = include_str!("../../../../../tests/released/next/marks/mark-5.json");
+    let mark = migrate::mark("mark.json", body.as_bytes()).unwrap();
+    assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
+    assert!(mark.holders.iter().all(|holder| holder.kind.is_choice()));
+    assert_eq!(Vec::from_iter(mark.holders.iter().map(Holder::is_of_person)), [false, true]);
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_run_names_the_data_that_still_needs_a_confirmed_key() {
     for (dry_run, as_leftover) in [(true, false), (false, false), (true, true)] {
