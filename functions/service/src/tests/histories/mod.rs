@@ -6,8 +6,10 @@ mod entries;
 mod failed_deployments;
 mod made_within;
 mod many_pushes;
+mod restoring;
 mod rule;
 mod saved_buckets;
+mod saving;
 mod without_state;
 
 use std::time::Duration;
