@@ -3,7 +3,7 @@
 
 # The protocol number. Commands, the installer and the state machines send it, and the functions refuse a call with another one.
 # Raise it once in each version that changes these calls or their answers.
-x-protocol: &protocol 1
+x-protocol: &protocol 2
 
 # ------------------------------------------------------------------ parameters
 

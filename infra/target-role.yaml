@@ -6593,6 +6593,7 @@ Resources:
           - dynamodb:DeleteGlobalTableWitness
           - ec2:DisableVgwRoutePropagation
           - ec2:GetVerifiedAccessInstanceWebAcl
+          - ecr:GetRepositoryPolicy
           - elasticloadbalancing:GetLoadBalancerWebACL
           - elasticloadbalancing:RemoveListenerCertificates
           - iam:DeactivateMFADevice

@@ -429,7 +429,7 @@ Resources:
             Version: "2012-10-17"
             Statement:
               - *ReadSchedules
-              - !If
+              - &CountSubscriptions !If
                 - HasResultTopic
                 - Sid: CountSubscriptions
                   Effect: Allow
@@ -554,7 +554,7 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement: [*ReadSchedules]
-        # The query function sends the mail about a closed preview that needs attention.
+        # The query function sends the mails about closed previews. A notice counts only if it has reached a subscriber.
         - PolicyName: send-mails
           PolicyDocument:
             Version: "2012-10-17"
@@ -563,6 +563,11 @@ Resources:
                 Effect: Allow
                 Action: states:StartExecution
                 Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-notify"
+              - Sid: ReadMails
+                Effect: Allow
+                Action: states:DescribeExecution
+                Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-notify:*"
+              - *CountSubscriptions
         - PolicyName: list-executions
           PolicyDocument:
             Version: "2012-10-17"

@@ -2451,6 +2451,22 @@ Resources:
             Action: states:StartExecution
             Resource:
               Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-notify
+          - Sid: ReadMails
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-notify:*
+          - Fn::If:
+            - HasResultTopic
+            - Sid: CountSubscriptions
+              Effect: Allow
+              Action: sns:GetTopicAttributes
+              Resource:
+                Fn::If:
+                - HasMail
+                - Ref: ResultTopic
+                - Ref: ResultTopicArn
+            - Ref: AWS::NoValue
       - PolicyName: list-executions
         PolicyDocument:
           Version: '2012-10-17'
@@ -2683,7 +2699,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}teardown.asl.json
       DefinitionSubstitutions:
-        Protocol: 1
+        Protocol: 2
         Partition:
           Ref: AWS::Partition
         PlannerArn:
@@ -2803,7 +2819,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}segment.asl.json
       DefinitionSubstitutions:
-        Protocol: 1
+        Protocol: 2
         PlannerArn:
           Fn::GetAtt:
           - PlannerFunction
@@ -2892,7 +2908,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}keeper.asl.json
       DefinitionSubstitutions:
-        Protocol: 1
+        Protocol: 2
         LockKeeperArn:
           Fn::GetAtt:
           - LockKeeperFunction
@@ -2986,7 +3002,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}sweep.asl.json
       DefinitionSubstitutions:
-        Protocol: 1
+        Protocol: 2
         Partition:
           Ref: AWS::Partition
         PlannerArn:
@@ -3101,7 +3117,7 @@ Resources:
         Key:
           Fn::Sub: ${ArtifactPrefix}notify.asl.json
       DefinitionSubstitutions:
-        Protocol: 1
+        Protocol: 2
         Partition:
           Ref: AWS::Partition
         FinalizerArn:
@@ -4030,6 +4046,7 @@ Resources:
           - dynamodb:DeleteGlobalTableWitness
           - ec2:DisableVgwRoutePropagation
           - ec2:GetVerifiedAccessInstanceWebAcl
+          - ecr:GetRepositoryPolicy
           - elasticloadbalancing:GetLoadBalancerWebACL
           - elasticloadbalancing:RemoveListenerCertificates
           - iam:DeactivateMFADevice
@@ -10403,7 +10420,7 @@ Outputs:
     Value: 0.11.0
   EbbProtocol:
     Description: The protocol number. The command ebb and the installer work only with an installation that has the same number as they have
-    Value: '1'
+    Value: '2'
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value:

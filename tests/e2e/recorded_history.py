@@ -1,4 +1,4 @@
-"""Puts a history that the real cdkd has made (tests/histories) into the bucket, and makes its keys, tables and queues again."""
+"""Puts a history that the real cdkd has made (tests/histories) into the bucket, and makes its resources again."""
 
 from __future__ import annotations
 
@@ -28,6 +28,9 @@ def create(app, resource):
     if resource["type"] == "AWS::SSM::Parameter":
         app.emulator.client("ssm").put_parameter(Name=resource["id"], Value="on", Type="String")
         return resource["id"]
+    if resource["type"] == "AWS::S3::Bucket":
+        app.emulator.client("s3").create_bucket(Bucket=resource["id"])
+        return resource["id"]
     assert resource["type"] == "AWS::DynamoDB::Table", resource
     create_table(app, resource["id"])
     return resource["id"]
@@ -53,6 +56,8 @@ def replay(app, history, stack, seconds_ago=0, cdkd=""):
     for recorded, now in ids.items():
         lines = lines.replace(recorded, now)
     at = time.time() - seconds_ago
+    if cdkd:
+        lines = re.sub(r'((?:keptAt|firstSentAt|timestamp)\\": ?)\d{13}', rf"\g<1>{int(at * 1000)}", lines)
     lines = re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d", f"{datetime.fromtimestamp(at, UTC):%Y-%m-%dT%H:%M:%S}", lines)
     # The ID of a run begins with its start, and has to sort before those of today's teardowns.
     lines = re.sub(r"\d{8}(?=T\d{9}Z-)", f"{datetime.fromtimestamp(at - 86_400, UTC):%Y%m%d}", lines)

@@ -175,7 +175,8 @@ def test_one_page_has_the_workflow_and_it_begins_with_a_dry_run():
 def test_the_workflow_has_three_events_and_no_more_rights_than_it_needs():
     """GitHub blocks `pull_request_target` in a public repository: https://github.com/radius-project/radius/issues/13085"""
     workflow = guide_workflow()
-    assert list(workflow["on"]) == ["pull_request", "schedule", "workflow_dispatch"] and workflow["on"]["pull_request"] == {"types": ["closed"]}
+    assert list(workflow["on"]) == ["pull_request", "schedule", "workflow_dispatch"]
+    assert workflow["on"]["pull_request"] == {"types": ["closed", "reopened"]}
     assert workflow["permissions"] == {"id-token": "write", "pull-requests": "write"}
     [job] = workflow["jobs"].values()
     assert "permissions" not in job and "role-duration-seconds" in job["steps"][0]["with"]

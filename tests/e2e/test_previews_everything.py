@@ -85,7 +85,7 @@ def test_a_night_takes_the_leftovers_of_a_stack_that_is_gone_but_neither_saved_o
     team.pull(43, closed_days_ago=0, is_merged=True, opened_days_ago=0)
     planned = team.run("schedule", dry_run="true")
     assert planned.outcomes == {42: "wouldBeDeleted", 43: "doubtful"} and f"{own}: table Orders" in planned.summary
-    for outcomes in ({42: "deleted", 43: "doubtful"}, {43: "doubtful"}):
+    for outcomes in ({42: "deleted", 43: "doubtful"}, {42: "gone", 43: "doubtful"}):
         job = team.run("schedule")
         assert (job.code, job.outcomes) == (0, outcomes)
         assert sorted(table[:-8] for table in tables_of(team)) == [f"{own}-Purchases", f"{older}-Orders", f"{older}-Purchases"]

@@ -5,12 +5,13 @@ These tests show that the command, the functions and their roles work together. 
 
 from __future__ import annotations
 
+import json
 import re
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from app import ACCOUNT, REGION, App
+from app import ACCOUNT, REGION, STATE_BUCKET, App
 from emulator import Emulator, seed, until
 from preview_team import ago, exist, new_team
 from reference_preview import days_ago
@@ -76,13 +77,22 @@ def test_a_merged_preview_goes_at_once_and_a_closed_one_in_the_first_night_after
     assert (team.run("schedule").outcomes, exist(closed)) == ({2: "deleted"}, [False])
 
 
-def test_a_close_that_leaves_its_preview_to_a_night_that_never_runs_warns_and_sends_a_mail(team, attention):
+def test_a_preview_that_waits_for_a_night_needs_attention_only_once_that_has_not_come(team, attention):
     stack = team.deploy("42-Api")
     team.pull(42, closed_days_ago=0)
+
+    def needs_attention():
+        return [one["needsAttention"] for one in team.ebb("list", stack.name, "--json").json["stacks"]]
+
     job = team.run("pull_request", 42)
-    assert (job.code, job.outcomes, len(job.annotations("warning")), exist(stack)) == (0, {42: "waiting"}, 1, [True])
-    assert len(attention(job)) == 1
-    assert [one["needsAttention"] for one in team.ebb("list", stack.name, "--json").json["stacks"]] == [True]
+    assert (job.code, job.outcomes, job.annotations("warning"), attention(job), needs_attention()) == (0, {42: "waiting"}, [], [], [False])
+    for stored in team.app.emulator.client("s3").list_objects_v2(Bucket=STATE_BUCKET, Prefix="ebb/previews/")["Contents"]:
+        records = json.loads(team.app.read(stored["Key"]))
+        for record in records["previews"]:
+            if stack.name in record["stacks"][0]["stack"]:
+                record["graceUntil"] = days_ago(2)
+        team.app.put(stored["Key"], records)
+    assert needs_attention() == [True]
 
 
 def test_the_label_keeps_a_merged_preview_and_a_deployment_under_it_fits_the_dates(team):

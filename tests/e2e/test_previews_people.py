@@ -64,11 +64,12 @@ def test_what_a_person_has_protected_or_shared_stays_with_one_mail_until_that_en
     stack = merged(team, 42, "Protected", "Shared", "Plain")
     dynamodb = stack.client("dynamodb")
     dynamodb.update_table(TableName=stack.physical("Protected"), DeletionProtectionEnabled=True)
-    statement = {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::111111111111:root"}, "Action": "dynamodb:GetItem", "Resource": stack.arn("Shared")}
+    statement = {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::111111111111:root"}, "Action": "dynamodb:GetItem",
+                 "Resource": stack.arn("Shared")}
     dynamodb.put_resource_policy(ResourceArn=stack.arn("Shared"), Policy=json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
     job = team.run("pull_request", 42)
     assert (job.code, stack.survivors(), len(calls(team, mailbox))) == (0, ["Protected", "Shared"], 1)
-    assert "deletion protection that its template has not set" in job.annotations("warning")[0]
+    assert "deletion protection that Ebb finds in no template" in job.annotations("warning")[0]
     assert team.ebb("leftovers", "delete", stack.name, "--delete-data", "--delete-retained", "--remove-protection", "--yes").code == 0
     calls(team, mailbox)
     assert (team.run("schedule").code, stack.survivors(), calls(team, mailbox)) == (0, ["Protected", "Shared"], [])
@@ -136,3 +137,29 @@ def test_one_mail_names_all_previews_that_begin_to_need_attention(team, mailbox)
         team.deploy(f"{number}-Api", days=2)
     assert set(team.run("schedule").outcomes.values()) == {"doubtful"}
     assert calls(team, mailbox) == ["ebb: acme/shop: 3 previews need attention"]
+
+
+def test_a_preview_from_which_another_imports_waits_in_silence_until_that_takes_long(team, mailbox):
+    base, stacked = merged(team, 42, "Orders"), merged(team, 43)
+    team.pull(43)
+    stacked.write(lastModified=days_ago(2), imports=[{"sourceStack": base.name, "sourceRegion": "us-east-1", "exportName": base.name}])
+    job = team.run("pull_request", 42)
+    assert (job.code, job.outcomes, calls(team, mailbox)) == (0, {42: "waiting"}, [])
+    base.write(lastModified=days_ago(16))
+    team.pull(42, closed_days_ago=15, is_merged=True, opened_days_ago=30)
+    assert (team.run("schedule").code, len(calls(team, mailbox)), base.survivors()) == (0, 1, ["Orders", "Setting"])
+
+
+def test_the_log_group_of_a_function_stays_if_it_is_older_than_the_pull_request(team, mailbox):
+    team.pull(42, closed_days_ago=0, is_merged=True)
+    stack = DeployedStack(team.app.emulator, f"{team.name}-pr-42-Api")
+    logs = stack.client("logs")
+    seed.role(stack, "Role")
+    for function, age in [("Old", 400), ("New", 1)]:
+        seed.function(stack, function, "Role")
+        with backdated(logs, days_ago(age)):
+            logs.create_log_group(logGroupName=f"/aws/lambda/{stack.physical(function)}")
+    stack.write(lastModified=days_ago(2))
+    job = team.run("pull_request", 42)
+    left = [group["logGroupName"] for group in logs.describe_log_groups(logGroupNamePrefix=f"/aws/lambda/{team.name}")["logGroups"]]
+    assert (job.code, left, len(calls(team, mailbox))) == (0, [f"/aws/lambda/{stack.physical('Old')}"], 1)

@@ -36,5 +36,5 @@ def test_the_merge_spares_a_renamed_and_a_rolled_back_table_with_their_keys_and_
     app.wait_for_keepers()
     assert emulator.client("dynamodb").list_tables()["TableNames"] == [f"{data}-OrdersA9B65338", f"{jobs}-OrdersA9B65338"]
     assert [emulator.client("kms").describe_key(KeyId=key)["KeyMetadata"]["KeyState"] for key in keys] == ["Enabled", "Enabled", "PendingDeletion"]
-    assert (merge.code, merge.outcomes, merge.annotations("warning"), night.code, night.outcomes) == (0, {42: "deleted"}, [], 0, {})
+    assert (merge.code, merge.outcomes, merge.annotations("warning"), night.code, night.outcomes) == (0, {42: "deleted"}, [], 0, {42: "gone"})
     assert mailbox.take_kinds() == []

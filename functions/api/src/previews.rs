@@ -22,6 +22,8 @@ pub struct Wanted {
     /// The dates of the pull requests whose leftovers are wanted one by one.
     pub made_within: Vec<(u64, MadeWithin)>,
     pub with_all_pushes: bool,
+    /// Whether Ebb first adds to the lists of leftovers what cdkd has retained. A run needs that once.
+    pub is_first_look: bool,
     /// The question fails if `DenyOptions` lists one of these, so that no preview is deleted half-way.
     pub options: Options,
 }
@@ -49,6 +51,25 @@ pub struct Previews {
     pub records: Vec<Records>,
     /// The parameter `MaxStacks`.
     pub max_stacks: usize,
+    pub warnings: Vec<String>,
+}
+
+/// Asks for one mail that names what cdkd has retained of closed previews, and `delete-everything` is going to delete.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Notice {
+    pub repository: String,
+    pub lists: Vec<ListInNotice>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ListInNotice {
+    pub number: u64,
+    pub made_within: MadeWithin,
+    pub stack: StackRef,
+    /// The commands that spare its leftovers.
+    pub commands: Vec<String>,
 }
 
 /// What one run of the command has seen.

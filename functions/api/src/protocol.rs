@@ -7,7 +7,7 @@ use ebb_model::text;
 use serde_json::Value;
 
 /// Raise it once in each release that changes a private message, together with `x-protocol` in `infra/parts.yaml`.
-pub const PROTOCOL: u64 = 1;
+pub const PROTOCOL: u64 = 2;
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// How messages name the version of a program that sends no protocol number.

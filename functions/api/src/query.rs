@@ -65,6 +65,8 @@ pub enum Question {
     Previews { place: Place, wanted: Box<super::previews::Wanted> },
     /// Stores the report, and sends a mail for each preview that has begun to need attention. The answer is a list of warnings.
     ReportPreviews { place: Place, report: Box<super::previews::Report> },
+    /// Sends the mail, and notes that in the lists of leftovers. The answer is a list of warnings.
+    AnnounceLeftovers { place: Place, notice: super::previews::Notice },
     /// A page of the [`super::history::History`]: the first, or the one after a position.
     History { filter: super::history::HistoryFilter, after: Option<super::history::Position> },
     /// [`Page`].

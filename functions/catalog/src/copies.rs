@@ -26,6 +26,7 @@ pub(crate) const READS: &[&str] = &[
     "dynamodb:ListTables",
     "ec2:DescribeImages",
     "ec2:DescribeVpcs",
+    "ecr:GetRepositoryPolicy",
     "fsx:DescribeBackups",
     "kms:GetKeyPolicy",
     "kms:ListAliases",

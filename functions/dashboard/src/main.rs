@@ -8,6 +8,7 @@ use ebb_engine::Guardrails;
 use ebb_model::cdkd::state::size;
 use ebb_runtime::machines::AwsMachines;
 use ebb_runtime::settings::Settings;
+use ebb_runtime::topics::SnsTopics;
 use ebb_runtime::{aws, serve};
 use ebb_service::overview::OverviewDeps;
 
@@ -20,6 +21,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));
     let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app));
     let deps = OverviewDeps::new(services, guardrails, machines, settings).with_scheduler(scheduler);
+    let deps = deps.with_topics(Arc::new(SnsTopics::new(sessions.own())));
     match query::installation(|name| std::env::var(name).ok()) {
         Some(installation) => serve(async |payload| Ok(query::handle(payload, &installation, &deps).await)).await,
         None => serve(async |payload| Ok(handle(payload, &deps).await)).await,

@@ -40,4 +40,9 @@ impl Settings {
     pub(crate) fn notify_machine(&self) -> String {
         format!("{}-notify", self.sweep_machine.strip_suffix("-sweep").unwrap_or_default())
     }
+
+    /// Returns the ARN of the execution with this name in the state machine that sends mails.
+    pub fn notification(&self, name: &str) -> String {
+        format!("{}:{name}", self.notify_machine().replacen(":stateMachine:", ":execution:", 1))
+    }
 }

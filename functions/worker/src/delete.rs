@@ -6,12 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_api::payload::DeleteRequest;
+use ebb_engine::leftovers::WhyEntryStays;
+use ebb_engine::stored::record::LogGroup;
 use ebb_engine::task::OwnerQuestion;
 use ebb_engine::{Task, TaskMode, TaskOutcome, TaskResult, delete, plan};
 use ebb_model::cdkd::state::{Origin, Schemas, record_set_group};
 use ebb_model::provider::blockers::Checked;
 use ebb_model::{
-    Bucket, CallbackContext, Code, Context, Fence, Instant, Preflight, Provider, Resource, Row, Run, RunError, StackKey,
+    Bucket, CallbackContext, Code, Context, ErrorKind, Fence, Instant, Preflight, Provider, Resource, Row, Run, RunError,
+    StackKey,
 };
 use ebb_providers::with_fence;
 
@@ -133,6 +136,7 @@ impl Job<'_> {
         let Job { task, key, deps, .. } = *self;
         let checks = async {
             self.check_leftover(subject, row, &**bucket).await?;
+            Box::pin(self.check_date_of_logs(subject)).await?;
             // All of these only read, so they run side by side. The first of them that ends the task decides.
             let (tag, origin, age, guards) = tokio::join!(
                 Box::pin(self.check_protect_tag(subject)),
@@ -292,6 +296,20 @@ impl Job<'_> {
             (Ok(None), Ok(None)) => Preflight::Clear,
         };
         if stop == Preflight::Clear { Ok(()) } else { Err(Box::new(preflight_result(self.blank(), subject.resource, stop))) }
+    }
+
+    /// Fails the delete of a log group that AWS has made, if `delete-everything` cannot rule out that it is older than the pull
+    /// request. The group then becomes a leftover.
+    async fn check_date_of_logs(&self, subject: Subject<'_>) -> Attempt<()> {
+        let is_log_group = LogGroup::row(self.run, self.logical_id).is_some() && !self.is_read_only();
+        let Some(within) = self.run.options.made_within.filter(|_| is_log_group) else { return Ok(()) };
+        let stays = match with_fence(Arc::new(ReadOnly), made_within::doubt_of_logs(subject, within)).await {
+            Ok(None) => return Ok(()),
+            Err(error) if error.kind == ErrorKind::AlreadyGone => return Ok(()),
+            Ok(Some(stays)) => stays,
+            Err(error) => WhyEntryStays::new(Code::NotChecked, format!("Ebb could not read its date: {error}")),
+        };
+        Err(Box::new(TaskResult { outcome: TaskOutcome::Failed, ..self.blank() }.because(stays.code, &stays.why)))
     }
 
     /// Ends a preflight check if the bucket or one of its objects is older than the stack, or if AWS cannot tell.

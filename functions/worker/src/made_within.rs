@@ -29,13 +29,20 @@ pub(crate) async fn doubt(Subject { provider, resource, ctx }: Subject<'_>, made
     let created_at = provider.current(&Resource { remnant: Some(remnant), ..resource.clone() }, &ctx).await?.created_at;
     // S3 moves the date of a bucket forward after some changes. So that date can refute the proof, but cannot rule out an import.
     let is_bucket = resource.resource_type == BUCKET;
-    if !made.agrees_with(created_at, within) || is_bucket && !made.rules_out_import() {
+    let is_newer = created_at.is_some_and(|at| made.is_over_before(at, &resource.resource_type));
+    if !made.agrees_with(created_at, within) || is_newer || is_bucket && !made.rules_out_import() {
         return Ok(Some(WhyEntryStays::unproven_origin(&why_undated(created_at.filter(|_| !is_bucket)))));
     }
     if is_bucket && provider.has_object_before(resource, &ctx, within.from).await? {
         return Ok(Some(WhyEntryStays::unproven_origin("it or one of its objects is older than the pull request")));
     }
     Ok(None)
+}
+
+/// Returns the same for the log group that AWS has made for a deleted resource of the preview. Its name shows the maker.
+pub(crate) async fn doubt_of_logs(subject: Subject<'_>, within: MadeWithin) -> Answer {
+    let made = Made { before: within.until, is_maker_known: true, last_deployed_at: within.from, ..Made::default() };
+    doubt(subject, Some(made), within).await
 }
 
 /// Tells a person why the date of AWS is no proof.
@@ -59,8 +66,10 @@ pub(crate) async fn set_by_hand(Subject { provider, resource, ctx }: Subject<'_>
     let (protection, mut accounts) = tokio::try_join!(protection, provider.shared_with(resource, &ctx))?;
     accounts.retain(|account| !admitted.contains(account));
     let why = match (protection, accounts.is_empty()) {
-        (Some(_), _) => "it has a deletion protection that its template has not set".to_owned(),
-        (None, false) => format!("it is shared with {}, which its template has not set", text::first(&accounts, 3, ", ")),
+        (Some(_), _) => "it has a deletion protection that Ebb finds in no template".to_owned(),
+        (None, false) => {
+            format!("it is shared with {}, which Ebb finds in no template. End that share first", text::first(&accounts, 3, ", "))
+        }
         (None, true) => return Ok(None),
     };
     Ok(Some(WhyEntryStays::new(Code::SetByHand, why)))

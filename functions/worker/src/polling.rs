@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use ebb_engine::{Task, TaskResult, delete};
 use ebb_model::time::millis;
-use ebb_model::{CallbackContext, Context, Fence, Instant, Progress};
+use ebb_model::{CallbackContext, Code, Context, Fence, Instant, Progress, Reason};
 use ebb_providers::with_fence;
 
 use crate::blockers;
@@ -51,6 +51,10 @@ impl Polling<'_> {
             let (answer, next) = with_fence(self.fence.clone(), delete::delete(provider, resource, &ctx)).await;
             let Ok(Progress::InProgress { callback_delay, ref message, .. }) = answer else {
                 let result = delete_result(blank, resource, answer, next);
+                // AWS has refused nothing, so no blocker is the cause.
+                if matches!(result.reason.as_ref().and_then(Reason::code), Some(Code::Objected | Code::RetainedByRequest)) {
+                    return result;
+                }
                 let blockers = blockers::after(&result.outcome, provider, resource, &ctx).await;
                 return TaskResult { blockers, ..result };
             };

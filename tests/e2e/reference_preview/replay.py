@@ -48,12 +48,16 @@ class Replay:
         self.pushed_at: dict[str, int] = {}
         self._bucket = f"cdkd-state-{account}"
         self._new_ids: dict[str, str] = {}
-        states = [version["body"] for version in _read(recording) if version["key"].endswith("/state.json")]
+        versions = _read(recording)
+        starts = sorted(_start(version["key"]) for version in versions if version["key"].endswith(".jsonl"))
+        states = [version["body"] for version in versions if version["key"].endswith("/state.json")]
         for state in states:
+            # AWS dates a resource within the push of its own stack.
+            start = max(one for one in starts if one <= json.loads(state)["lastModified"])
             # cdkd has recorded them in the order in which it created them.
             for row in json.loads(state)["resources"].values():
                 if not row["resourceType"].startswith("Custom::"):
-                    self._create(json.loads(self._renamed(json.dumps(row))), at)
+                    self._create(json.loads(self._renamed(json.dumps(row))), at + start - starts[0])
         self.contents = Contents(self.client, [json.loads(self._renamed(state)) for state in states])
         self.push(recording, at)
 

@@ -54,7 +54,8 @@ def _closed_number() -> int | None:
             return int(event["pull_request"]["number"])
         name += f" with the type {event.get('action')}"
     raise InputError(f"The input previews does not work with the event {name}. Start the job with pull_request or pull_request_target "
-                     "and the type closed or reopened, with schedule, or with workflow_dispatch. For other events, name the stacks in the input stack.")
+                     "and the type closed or reopened, with schedule, or with workflow_dispatch. "
+                     "For other events, name the stacks in the input stack.")
 
 
 def _command(inputs: Inputs, number: int | None) -> list[str]:

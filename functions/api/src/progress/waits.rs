@@ -88,4 +88,6 @@ pub struct ChosenBySweep {
     pub earlier: Option<Instant>,
     /// During a notice: a few words that say why the sweep will not delete it after all.
     pub spared: Option<String>,
+    /// The first resources whose data its teardown deletes.
+    pub lost_data: Vec<String>,
 }

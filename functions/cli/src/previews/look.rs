@@ -86,7 +86,7 @@ impl Job<'_> {
     /// The first look of a run. It does not ask GitHub about a number that has nothing.
     pub(super) async fn look(&self, numbers: Option<BTreeSet<u64>>, leftovers: WithLeftovers) -> Result<Look> {
         let _busy = self.screen.busy("Asking Ebb and GitHub about the previews");
-        self.look_at(numbers, Wanted { leftovers, ..Wanted::default() }, false).await
+        self.look_at(numbers, Wanted { leftovers, is_first_look: true, ..Wanted::default() }, false).await
     }
 
     /// Looks at previews that were due with these dates. It also asks about those that are gone, because they may be reopened.

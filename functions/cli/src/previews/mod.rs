@@ -23,6 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use args::PreviewsArgs;
 use args::{DeleteArgs, PreviewsCommand, Which};
+use ebb_api::previews::ListInNotice;
 use ebb_api::query::Place;
 use ebb_engine::previews::next::Orders;
 use ebb_engine::previews::records;
@@ -54,6 +55,7 @@ struct Job<'a> {
     /// It has the parameter `MaxStacks` from the first look on.
     orders: Cell<Orders>,
     warnings: RefCell<Vec<String>>,
+    to_announce: RefCell<Vec<ListInNotice>>,
     /// What has failed apart from a preview.
     error: RefCell<Option<Error>>,
 }
@@ -94,6 +96,7 @@ pub(crate) async fn previews(args: &PreviewsArgs, global: &Global, screen: &Scre
         },
         orders: Cell::new(delete.map_or_default(|delete| delete.orders(is_plan))),
         warnings: RefCell::default(),
+        to_announce: RefCell::default(),
         error: RefCell::default(),
     };
     if delete.is_some_and(|delete| delete.yes && !delete.dry_run) {
@@ -128,7 +131,11 @@ impl Job<'_> {
                 ebb_model::text::display(stack)
             ));
         }
+        for warning in &look.listing.warnings {
+            self.warn(ebb_model::text::sentence(warning));
+        }
         let mut rows = self.work_off(look).await?;
+        self.announce(&rows).await;
         rows.sort_by_key(Row::number);
         Ok(End { rows, warnings: self.warnings.take(), error: self.error.take() })
     }

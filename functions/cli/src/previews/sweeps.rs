@@ -4,14 +4,15 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_api::query::{PlannedStacks, Question};
+use ebb_api::progress::waits::{ChosenBySweep, SweepChoice};
+use ebb_api::query::Question;
 use ebb_engine::previews::closed::{ClosedPreview, ClosedPreviews, JudgedStack, sweep_name};
 use ebb_engine::previews::next::Orders;
 use ebb_engine::previews::progress::Step;
 use ebb_engine::sweep::Select;
-use ebb_engine::sweep::summary::{StackReport, SweepOutput};
+use ebb_engine::sweep::summary::SweepOutput;
 use ebb_model::request::json::set;
-use ebb_model::{Instant, Request, RunResult, StackRef, run_id, text};
+use ebb_model::{Instant, Request, RunResult, StackRef, text};
 use ebb_render::advice::sweep::Commands;
 use ebb_render::previews::Swept;
 use futures::{StreamExt, stream};
@@ -24,7 +25,7 @@ use super::work::Work;
 use crate::app::Machine;
 use crate::clock;
 use crate::error::{Error, Result};
-use crate::executions::{Execution, describe};
+use crate::executions::Execution;
 use crate::screen::GoesOn;
 
 pub(super) const ASK_EVERY: Duration = Duration::from_secs(30);
@@ -84,7 +85,7 @@ impl Job<'_> {
         let mut planned = Vec::new();
         if output.result == RunResult::Interrupted {
             self.orders.update(|orders| Orders { is_stopped: true, ..orders });
-            planned = self.planned_by(&execution, &request).await;
+            planned = self.chosen_by(&execution).await;
         }
         if let Err(error) = crate::sweep::confirm::complete(&mut output, &request, self.app).await {
             // A plan without all of its stacks must not get a yes. After a real run, the next look shows what is left.
@@ -99,6 +100,7 @@ impl Job<'_> {
             let stacks = BTreeSet::from_iter(stacks);
             let mut swept = Swept::for_stacks(&output, &stacks, commands.as_ref());
             swept.note_stopped(&planned, &stacks);
+            swept.note_wait(&output, &stacks, |name| self.patterns.numbers(name).iter().any(|other| *other != work.number()));
             work.note(step, output.end_for(&stacks), swept, &execution.arn, output.plan.as_deref());
         }
         if !self.deletes_everything() {
@@ -108,12 +110,9 @@ impl Job<'_> {
     }
 
     /// Returns the stacks that a stopped sweep had chosen. There are none if it was stopped before that, or if Ebb does not answer.
-    async fn planned_by(&self, sweep: &Execution, request: &Value) -> Vec<StackReport> {
-        // Its ID has its start by the clock of Step Functions.
-        let Ok(Some(described)) = describe(self.app, &sweep.arn).await else { return Vec::new() };
-        let sweep_id = run_id(&described.arn, described.started_at);
-        let planned = self.app.ask::<PlannedStacks>(&Question::SweepPlan { input: request.to_string(), sweep_id }).await;
-        planned.map(|planned| planned.stacks).unwrap_or_default()
+    async fn chosen_by(&self, sweep: &Execution) -> Vec<ChosenBySweep> {
+        let choice = self.app.ask::<SweepChoice>(&Question::SweepChoice { execution: sweep.arn.clone() }).await;
+        choice.map(|choice| choice.stacks).unwrap_or_default()
     }
 
     /// An answer that does not arrive or is not stored grows old, and the sweep then starts no stack of that preview. That also ends

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_api::previews::{Need, Report, Seen};
+use ebb_api::previews::{ListInNotice, Need, Notice, Report, Seen};
 use ebb_api::query::Question;
+use ebb_engine::leftovers::remains::Remainder;
 use ebb_engine::previews::records::{Attention, Records};
 use ebb_github::NoAnswer;
-use ebb_model::Instant;
 use ebb_model::pull_request::{PullRequest, Repository};
+use ebb_model::{Instant, text};
 use ebb_render::previews::{Outcome, Row, Verdict, comment, stack_in_words};
 use serde_json::json;
 
@@ -19,6 +20,9 @@ use crate::error::{Error, Result};
 
 /// A failure that is older than this is from an earlier night, and not from a close that is still running.
 const EARLIER_RUN: Duration = Duration::from_hours(12);
+
+/// No mail has room for the leftovers of more stacks.
+const MOST_IN_NOTICE: usize = 1000;
 
 impl Job<'_> {
     /// Stores all answers before anything is deleted, and that a night has come. The records of previews that are gone go with them.
@@ -61,8 +65,9 @@ impl Job<'_> {
             if verdict.outcome == Outcome::WouldBeDeleted && self.deletes_everything() {
                 work.plan_leftovers();
             }
+            self.note_to_announce(&work);
             // An open pull request has a comment only if it was closed before.
-            let has_news = !verdict.is_undecided && verdict.outcome != Outcome::Gone;
+            let has_news = !verdict.is_undecided && !verdict.is_silent && verdict.outcome != Outcome::Gone;
             to_comment.push(has_news && (verdict.outcome != Outcome::Open || work.case.was_seen_closed));
             rows.push(work.into_row(verdict));
         }
@@ -80,6 +85,33 @@ impl Job<'_> {
             self.fail_later(error);
         }
         rows
+    }
+
+    /// Notes the lists of a due preview in which something waits for its mail.
+    fn note_to_announce(&self, work: &Work) {
+        let Some(made_within) = work.within.filter(|_| self.is_real() && work.case.is_due()) else { return };
+        for list in work.case.preview.own_lists().filter(|list| list.remains.iter().any(Remainder::is_to_announce)) {
+            let (stack, commands) = (list.stack.clone(), self.words.ways_out_of_notice(list));
+            self.to_announce.borrow_mut().push(ListInNotice { number: work.number(), made_within, stack, commands });
+        }
+    }
+
+    /// Asks for one mail about all that cdkd has retained of these previews. By now, their sweeps have dropped what is gone.
+    pub(super) async fn announce(&self, rows: &[Row]) {
+        let mut lists = self.to_announce.take();
+        let Some((pull, _)) = rows.iter().find_map(|row| row.answer.as_ref()) else { return };
+        if lists.is_empty() || self.is_stopped() {
+            return;
+        }
+        lists.sort_by_key(|list| list.number);
+        lists.truncate(MOST_IN_NOTICE);
+        let notice = Notice { repository: pull.repository.name.clone(), lists };
+        match self.app.ask::<Vec<String>>(&Question::AnnounceLeftovers { place: self.place.clone(), notice }).await {
+            Ok(warnings) => warnings.into_iter().for_each(|warning| self.warn(text::sentence(&warning))),
+            Err(error) => {
+                self.warn(format!("Ebb could not announce what cdkd has retained, and tries again next night: {}", error.message))
+            }
+        }
     }
 
     async fn store_ends(&self, rows: &[Row]) -> Result<()> {

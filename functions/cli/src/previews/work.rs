@@ -157,6 +157,10 @@ impl Job<'_> {
             End::Deleted => words.deleted(&work.swept),
             End::WouldDeleteEverything => words.would_delete_everything(),
             End::WithLeftovers { has_deleted } => words.with_leftovers(preview, &work.swept, has_deleted),
+            End::NotDeleted { protected } if protected.is_empty() && work.swept.waits_for_preview => {
+                let closed_at = work.case.known().and_then(|answer| answer.pull.state.closed_at());
+                words.waits_for_preview(&work.swept, closed_at.map_or_default(clock::since))
+            }
             End::NotDeleted { protected } => {
                 words.not_deleted(judged.as_ref().unwrap_or(preview), preview, &work.swept, &protected)
             }

@@ -8,7 +8,8 @@ use ebb_model::{Result, StackRef, text};
 use ebb_service::list::{forecast_leftovers, note_savings, saved_data};
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::Site;
-use ebb_store::leftovers::StackList;
+use ebb_store::leftovers::{StackList, retained_by_cdkd};
+use ebb_store::listed_under;
 
 /// The most leftovers in an answer, which can have 6 MB.
 const MAX_LEFTOVERS: usize = 3000;
@@ -33,7 +34,13 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
     };
     let start = stack.map_or_else(|| filter.start_of_stacks().to_owned(), |stack| format!("{stack}/"));
     let began = deps.services.clock.now();
-    let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
+    let read_lists = || deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant);
+    let folders = format!("{}/{}", site.prefix, stack.unwrap_or(filter.start_of_stacks()));
+    let (mut lists, objects) = tokio::try_join!(read_lists(), listed_under(&*site.bucket, &folders))?;
+    let copied = Box::pin(retained_by_cdkd::copy(&*site.bucket, &*deps.services.clock, &site.prefix, &objects, is_meant)).await?;
+    if copied.has_changed_lists {
+        lists = read_lists().await?;
+    }
     answer
         .errors
         .extend(lists.iter().filter_map(|listed| listed.list.as_ref().err()).map(|error| text::display(&error.to_string())));
@@ -55,11 +62,11 @@ pub(super) async fn answer(site: &Site, asked: Asked<'_>, deps: &OverviewDeps) -
         if !is_named || !is_whole_list && !is_for_restore {
             return Ok(Vec::new());
         }
-        let stacks = super::ways_back::stacks(&lists, &start, is_meant, site).await?;
+        let stacks = super::ways_back::stacks(&lists, &objects, is_meant, site);
         super::ways_back::for_stacks(&stacks, &lists, &left, is_for_restore, site, deps).await
     };
     let (notes, ways_back) = tokio::join!(forecast_leftovers(&mut answer.leftovers, dates, began, site, deps), ways_back);
-    answer.notes = notes?;
+    answer.notes = [copied.warnings, notes?].concat();
     match ways_back {
         Ok(ways_back) => answer.ways_back = ways_back,
         Err(error) if is_for_restore => return Err(error),

@@ -99,6 +99,9 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
         Question::ReportPreviews { place, report } => {
             json!(previews::report(&Site::open(&place, deps).await?, &report, deps).await?)
         }
+        Question::AnnounceLeftovers { place, notice } => {
+            json!(previews::announce(&Site::open(&place, deps).await?, &notice, deps).await?)
+        }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::answer(&execution, deps).await?),
         Question::Wait { execution } => json!(progress::wait(&execution, deps).await?),

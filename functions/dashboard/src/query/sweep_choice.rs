@@ -47,6 +47,7 @@ pub(super) async fn answer(execution: &str, deps: &OverviewDeps) -> Result<Sweep
             earlier: earlier.iter().find(|other| other.deletes_chosen(&chosen)).map(|other| other.until),
             spared: spared.get(&StackRef { stack: chosen.stack, region: chosen.region }).cloned(),
             owner: chosen.owner,
+            lost_data: chosen.lost_data,
             location,
         }));
     }

@@ -7,29 +7,27 @@ use ebb_engine::restore::ways_back::WaysBack;
 use ebb_engine::stored::list::{Entry, List};
 use ebb_model::cdkd::keys::{StateKey, parse_state_key};
 use ebb_model::request::run::StateLocation;
-use ebb_model::{Result, Run, StackRef, Target, is_region, is_stack_name, root_of};
+use ebb_model::{ListedObject, Result, Run, StackRef, Target, is_region, is_stack_name, root_of};
 use ebb_service::forecast::Forecaster;
 use ebb_service::overview::OverviewDeps;
 use ebb_service::overview::site::Site;
 use ebb_store::cdkd::stack_history::RunFiles;
 use ebb_store::leftovers::StackList;
-use ebb_store::listed_under;
 
 /// A pattern that matches more stacks is not about one preview.
 const MOST_STACKS: usize = 8;
 
-/// The stacks whose names begin with `start` and that are meant, or none if they are too many. A preview also needs its stacks
+/// The stacks among the listed `objects` that are meant, or none if they are too many. A preview also needs its stacks
 /// without leftovers, which their events show. A nested stack comes back only with its parent.
-pub(super) async fn stacks(
+pub(super) fn stacks(
     lists: &[StackList],
-    start: &str,
+    objects: &[ListedObject],
     is_meant: impl Fn(&StackRef) -> bool,
     site: &Site,
-) -> Result<BTreeSet<StackRef>> {
-    let objects = listed_under(&*site.bucket, &format!("{}/{start}", site.prefix)).await?;
+) -> BTreeSet<StackRef> {
     let mut stacks: BTreeSet<StackRef> = lists.iter().map(|owner| owner.stack.clone()).collect();
-    stacks.extend(RunFiles::among(&objects, &site.prefix).stacks().cloned());
-    for object in &objects {
+    stacks.extend(RunFiles::among(objects, &site.prefix).stacks().cloned());
+    for object in objects {
         if let Some(StateKey::Regional(stack)) = parse_state_key(&site.prefix, &object.key) {
             stacks.insert(stack);
         }
@@ -42,7 +40,7 @@ pub(super) async fn stacks(
     }
     // Without its list, a stack would be deployed without its data.
     stacks.retain(|stack| lists.iter().all(|owner| owner.list.is_ok() || owner.stack.region != stack.region));
-    Ok(stacks)
+    stacks
 }
 
 /// Returns the ways back of each stack. Unless it `is_for_restore`, it leaves out the regions in which no stack has advice.

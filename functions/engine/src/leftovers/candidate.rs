@@ -48,6 +48,15 @@ impl Candidate {
         matches!(self.treatment(), Treatment::Listed | Treatment::CopiesListed)
     }
 
+    /// Says whether the candidate is a begun create, and AWS has the resource under the name of one of the `others`.
+    pub fn is_found_among(&self, others: &[Candidate]) -> bool {
+        let is_its_resource = |other: &Candidate| {
+            let is_same_create = other.id == self.id && other.facts.last_seen == Some(LastSeen::InUnfinishedRun);
+            is_same_create && other.record_at.is_none() && other.existence == Some(Existence::Exists)
+        };
+        self.physical_id.is_empty() && others.iter().any(is_its_resource)
+    }
+
     /// Says whether the candidate is this orphan of a state, and has either an entry or the answer that it is gone.
     pub(crate) fn stands_for(&self, orphan: &ResourceAddress) -> bool {
         let is_same = self.resource_type == orphan.resource_type && self.physical_id == orphan.physical_id;

@@ -82,6 +82,7 @@ impl Entry {
         new.facts.marks.extend(self.facts.marks.iter().cloned());
         new.notes.used_by.clone_from(&self.notes.used_by);
         new.notes.earlier_users.clone_from(&self.notes.earlier_users);
+        new.notes.needs_confirmation |= self.notes.needs_confirmation;
         if self.has_lost_choice_to(&new) {
             return new;
         }

@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use ebb_model::cdkd::history::{Made, Unrecorded};
 use ebb_model::log_groups::written_by;
 use ebb_model::request::MadeWithin;
-use ebb_model::{Code, Instant, Run};
+use ebb_model::{Code, Instant, RequestOption, Run, text};
 
 use super::WhyEntryStays;
 use crate::retention::origin::needs_proof;
-use crate::stored::list::{Entry, Kind, LeftBy};
+use crate::stored::list::{Entry, Kind, LeftBy, Stuck};
 use crate::{Graph, Node, RunRecord};
 
 const NO_PROOF: &str = "Ebb cannot prove that it is the preview's";
@@ -77,6 +77,14 @@ impl Entry {
         self.cause == Some(LeftBy::SparedLogs) && !self.facts.is_only_retained && self.facts.made.is_none()
     }
 
+    /// Returns the call for attention of a leftover that `delete-everything` has spared with this `code`.
+    pub(super) fn stuck_as_spared(&self, code: Code, why: &str, run: &Run) -> Stuck {
+        let option = if code == Code::SetByHand { RequestOption::RemoveProtection } else { RequestOption::ConfirmResources };
+        let can_be_deleted = self.facts.confirmable || self.kind != Kind::Orphan;
+        let way_out = (can_be_deleted && run.may_offer(option.field())).then(|| option.field().to_owned());
+        Stuck { why: text::brief(why, 400), way_out }
+    }
+
     /// Says whether the request has dates, and the proof for them takes the place of the confirmation that the leftover needs.
     pub(super) fn is_proven_for(&self, run: &Run) -> bool {
         run.options.made_within.is_some_and(|within| self.made_within(within).is_some())
@@ -103,6 +111,7 @@ impl Entry {
         }
         Some(WhyEntryStays::unproven_origin(match self.facts.made {
             Some(made) if !made.fits(within) => OTHER_DATES,
+            _ if self.is_retained_by_cdkd() => "cdkd has retained it, and someone may have imported it or handed it over",
             _ if self.is_begun_create() => "a deployment began to create it, and its name is unknown",
             _ if self.cause == Some(LeftBy::LeftBehind) => "no state has recorded it",
             _ if self.kind == Kind::Orphan && !self.facts.was_spared => {

@@ -109,7 +109,8 @@ impl Entry {
 
     /// Says whether a sweep with this request reports that the leftover needs attention.
     pub fn calls_in(&self, run: &Run) -> bool {
-        self.stuck().is_some() && (self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment())
+        let is_due = self.too_young(run).is_none() || self.facts.is_of_cancelled_deployment();
+        self.stuck().is_some() && is_due && !self.notes.is_left_by_workflow
     }
 
     /// Returns why the leftover needs attention, if it does. A choice or a use that came after the note ends that.
@@ -154,9 +155,10 @@ mod tests {
         let ended = UseChange::detect(&by(&["Staging"]), &BTreeSet::new()).unwrap();
         let (mut shared, mut alone) = (by(&["Prod", "Staging"]), by(&["Staging"]));
         ended.apply(&mut shared, Instant::from_millis(5));
-        assert_eq!(shared, by(&["Prod"]));
+        assert_eq!((shared.used_by, shared.unused_since), (by(&["Prod"]).used_by, None));
         ended.apply(&mut alone, Instant::from_millis(5));
         ended.apply(&mut alone, Instant::from_millis(9));
-        assert_eq!(alone, Notes { unused_since: Some(Instant::from_millis(5)), ..Notes::default() });
+        let earlier_users = by(&["Staging"]).used_by;
+        assert_eq!(alone, Notes { unused_since: Some(Instant::from_millis(5)), earlier_users, ..Notes::default() });
     }
 }

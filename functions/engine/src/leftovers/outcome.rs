@@ -22,14 +22,33 @@ pub(super) struct Outcome {
     data_in: BTreeSet<String>,
     needs_aliases: bool,
     is_needed: bool,
+    is_left_by_workflow: bool,
+    needs_confirmation: bool,
 }
 
 impl Outcome {
     /// Returns what the run has learnt about the entry `id`, or `None` if that is nothing new.
     pub(super) fn from_record(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
+        let found = Outcome::from_checks(record, id, entry);
+        let Some(within) = record.run.options.made_within else { return found };
+        // Another pull request has made it, whose own workflow or schedule decides.
+        if entry.facts.made.is_some_and(|made| !made.fits(within)) {
+            return found;
+        }
+        let doubt = doubt_of_workflow(record, id, entry);
+        if found.is_none() && entry.notes.is_left_by_workflow && (doubt.is_none() || entry.notes.needs_confirmation) {
+            return None;
+        }
+        let Notes { refused_by_aws, stuck, is_needed, .. } = entry.notes.clone();
+        let found = found.unwrap_or(Outcome { refused_by_aws, stuck, is_needed, ..Outcome::default() });
+        Some(Outcome { is_left_by_workflow: true, needs_confirmation: doubt.is_some(), stuck: doubt.or(found.stuck), ..found })
+    }
+
+    /// Returns what is new in the run's answers about a due entry.
+    fn from_checks(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
         let (run, row) = (&record.run, record.resources.get(id)?);
-        // The leftover may be someone else's, so this request says nothing about it.
-        if entry.lack_of_proof(run).is_some() {
+        // The leftover may be someone else's, or is not due yet, so this request says nothing about it.
+        if entry.lack_of_proof(run).is_some() || entry.waits_for_notice(run).is_some() {
             return None;
         }
         // What no option deletes is due only for a request that wants everything gone.
@@ -52,11 +71,16 @@ impl Outcome {
                     Some(_) => refusal(row).is_none() && !record.traces.listed.unasked.contains(id),
                     None => entry.notes.is_needed,
                 },
+                ..Outcome::default()
             },
             false => Outcome::default(),
         };
         // Only a run that confirms an orphan checks its delete. Any other run would replace what that has found.
-        let is_unchecked = entry.is_confirmable_orphan() && !entry.is_confirmed_by(run) && !entry.is_proven_for(run);
+        let is_barred = !entry.is_confirmed_by(run) && !entry.is_proven_for(run);
+        if is_barred && entry.notes.needs_confirmation {
+            return None;
+        }
+        let is_unchecked = entry.is_confirmable_orphan() && is_barred;
         if is_unchecked && entry.notes.refused_by_aws.is_some() && entry.notes.stuck.is_some() && outcome.stuck.is_some() {
             return None;
         }
@@ -70,6 +94,18 @@ impl Outcome {
         notes.data_in.extend(self.data_in.iter().cloned());
         notes.needs_aliases |= self.needs_aliases;
         notes.is_needed = self.is_needed;
+        notes.is_left_by_workflow |= self.is_left_by_workflow;
+        notes.needs_confirmation |= self.needs_confirmation;
+    }
+}
+
+/// Returns why `delete-everything` has left the leftover to a person, or `None` if it has the proof and no one has protected it.
+fn doubt_of_workflow(record: &RunRecord, id: &str, entry: &Entry) -> Option<Stuck> {
+    let row = record.resources.get(id)?;
+    match row.spared_as() {
+        Some(code) => Some(entry.stuck_as_spared(code, row.message.as_deref().unwrap_or_default(), &record.run)),
+        None if entry.is_only_used() => None,
+        None => Some(entry.stuck_as_spared(Code::UnprovenOrigin, &entry.lack_of_proof(&record.run)?.why, &record.run)),
     }
 }
 
@@ -111,6 +147,8 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (None, _) if entry.cause == Some(LeftBy::SparedLogs) && !entry.facts.is_only_retained => {
             Some((entry.facts.confirmable && row.stay.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
         }
+        // Its template has retained it, and no teardown of Ebb was asked to delete it.
+        (None, _) if entry.is_retained_by_cdkd() => return None,
         // No command would delete it before the data that needs it is gone.
         (None, _) if entry.facts.was_candidate && is_held(record, id) => return None,
         (None, _) if entry.facts.was_candidate && entry.cause == Some(LeftBy::Orphan) => {

@@ -10,7 +10,7 @@ use ebb_model::request::{MadeWithin, OnlyLeftovers};
 use ebb_model::{Code, Instant, Options, Run};
 use serde::{Deserialize, Serialize};
 
-use super::Sort;
+use super::{NOTICE, Sort};
 use crate::stored::list::{Entry, Kind, List};
 
 /// Says why a leftover of a preview is still there. What needs a person comes last.
@@ -20,6 +20,8 @@ use crate::stored::list::{Entry, Kind, List};
 pub enum Standing {
     /// A run with `madeWithin` may delete it.
     Deletable,
+    /// cdkd has retained it. Such a run may delete it a week after a mail has named it.
+    AwaitsNotice,
     /// AWS deletes the key after its waiting period.
     PendingDeletion,
     /// Someone has saved, dismissed or retained it, or a leftover that needs it.
@@ -77,6 +79,15 @@ pub struct Remainder {
     pub unverified: bool,
     /// Says why it needs attention, if its entry knows more than the standing says. It can name the account.
     pub why: Option<String>,
+    /// Says when the notice ends, if a mail has announced its delete.
+    pub notice_ends_at: Option<Instant>,
+}
+
+impl Remainder {
+    /// Says whether only a mail is missing, and the week after it.
+    pub fn is_to_announce(&self) -> bool {
+        self.standing == Standing::AwaitsNotice && self.notice_ends_at.is_none()
+    }
 }
 
 /// Returns what remains of the list, each with its standing for a pull request with these dates.
@@ -87,8 +98,12 @@ pub fn sort_remains(list: &List, within: MadeWithin, now: Instant) -> Vec<Remain
     pass_on(&entries, &mut standings);
     let mut remains = Vec::new();
     for (entry, standing) in entries.into_iter().zip(standings) {
-        // The list does not show every need, such as that of an account's setting for its role.
-        let standing = if standing == Standing::Deletable && entry.notes.is_needed { Standing::Needed } else { standing };
+        let standing = match standing {
+            Standing::Deletable if entry.waits_for_notice(&run).is_some() => Standing::AwaitsNotice,
+            // The list does not show every need, such as that of an account's setting for its role.
+            Standing::Deletable if entry.notes.is_needed => Standing::Needed,
+            other => other,
+        };
         remains.push(Remainder {
             standing,
             id: entry.id.clone(),
@@ -98,6 +113,7 @@ pub fn sort_remains(list: &List, within: MadeWithin, now: Instant) -> Vec<Remain
             holds_data: entry.sort() == Sort::Data && !ebb_catalog::is_kms_key(&entry.resource_type),
             unverified: entry.unverified,
             why: if standing.needs_attention() { why_it_needs_attention(entry, &run) } else { None },
+            notice_ends_at: entry.notes.announced_at.map(|at| at + NOTICE),
         });
     }
     remains
@@ -121,7 +137,7 @@ fn options_for(within: MadeWithin) -> Options {
 
 /// Returns the standing that the entry has by itself.
 fn own_standing(entry: &Entry, run: &Run, within: MadeWithin) -> Standing {
-    match entry.bar(run).map(|bar| bar.code) {
+    match entry.bar_after_notice(run).map(|bar| bar.code) {
         _ if entry.kind == Kind::PendingDeletion => Standing::PendingDeletion,
         Some(Code::RetainedByRequest) => Standing::Saved,
         _ if entry.is_routine() => Standing::ForAccount,

@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 use super::Lives;
 use crate::graph::fate::spared_by_type;
-use crate::stored::list::{Entry, Kind, LeftBy, SavedRow};
+use crate::stored::list::{Entry, Kind, LeftBy, Notes, SavedRow};
 
 /// A function can still write logs for some minutes after its delete, and AWS then makes the group.
 const LATE_LOGS: Duration = Duration::from_mins(10);
@@ -206,6 +206,10 @@ impl Entry {
             _ if self.dismissed => requested("someone has dismissed it"),
             _ if self.is_saved() => requested("someone has saved it"),
             Some(LeftBy::RetainResources) => requested("someone has chosen to retain it"),
+            Some(cause) if self.notes.needs_confirmation && !matches!(cause, LeftBy::Orphan | LeftBy::LeftBehind) => {
+                let why = "delete-everything could not prove that it is the preview's, or someone had protected it";
+                Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: {why}")))
+            }
             Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
                 Some(WhyEntryStays::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
@@ -217,6 +221,7 @@ impl Entry {
                     Some(LastSeen::InUnfinishedRun) => {
                         "a deployment that did not finish has left it, and someone may have used it since"
                     }
+                    Some(LastSeen::RetainedByCdkd) => "cdkd has retained it, and someone may have used it since",
                     _ if self.facts.was_spared => &self.why,
                     _ if self.is_taken_over() => "it has an object that is older than its stack",
                     _ => "someone may have taken it out of the stack to save it, or reused its name",
@@ -246,6 +251,11 @@ impl Entry {
 
     /// Returns why this request does not delete the leftover, as far as the entry tells, or `None` if it may.
     pub fn bar(&self, run: &Run) -> Option<WhyEntryStays> {
+        self.bar_after_notice(run).or_else(|| self.waits_for_notice(run))
+    }
+
+    /// Returns the same for the time when the leftover's notice is over.
+    pub(super) fn bar_after_notice(&self, run: &Run) -> Option<WhyEntryStays> {
         if self.is_named_by(run) {
             return Some(WhyEntryStays::new(Code::RetainedByRequest, "retained by retainResources"));
         }
@@ -254,9 +264,10 @@ impl Entry {
 
     /// Returns the entry without the causes that the request's confirmation or its proof ends. It still needs the usual options.
     pub(super) fn after_confirmation(&self, run: &Run) -> Cow<'_, Entry> {
+        let notes = || Notes { needs_confirmation: false, ..self.notes.clone() };
         if !self.is_confirmed_by(run) {
             if self.is_proven_for(run) {
-                return Cow::Owned(Entry { cause: self.cause_if_proven(), ..self.clone() });
+                return Cow::Owned(Entry { cause: self.cause_if_proven(), notes: notes(), ..self.clone() });
             }
             return Cow::Borrowed(self);
         }
@@ -269,7 +280,7 @@ impl Entry {
             Some(LeftBy::Orphan) if self.facts.confirmable => Some(LeftBy::DeletionPolicy),
             other => other,
         };
-        Cow::Owned(Entry { dismissed: false, cause, ..self.clone() })
+        Cow::Owned(Entry { dismissed: false, cause, notes: notes(), ..self.clone() })
     }
 
     /// Returns why the leftover stays for its cause, its age or a missing option, or `None` if the request may delete it.

@@ -59,7 +59,7 @@ impl Entry {
         }
     }
 
-    pub(crate) fn noun(&self) -> String {
+    pub fn noun(&self) -> String {
         match self.kind {
             Kind::FinalSnapshot => "final snapshot".to_owned(),
             Kind::Backups => "backup".to_owned(),

@@ -58,7 +58,8 @@ impl Update {
         let resource_entries = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
         let orphans = traces.other_orphans().filter(|orphan| record.is_state_removed(&orphan.id));
         let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
-        let candidates = traces.candidates.iter().filter(|candidate| candidate.has_entry() && record.takes_effect());
+        let is_listed = |candidate: &&Candidate| candidate.has_entry() && !candidate.is_found_among(&traces.candidates);
+        let candidates = traces.candidates.iter().filter(|_| record.takes_effect()).filter(is_listed);
         let behind = blockers::left_by(record).into_iter().map(|it| left_behind(record, &it));
         let orphans = orphans.chain(candidates.map(|candidate| entry_for_candidate(record, candidate))).chain(behind);
         let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
@@ -330,7 +331,7 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
                 (left.kind, left.cause) = (Kind::Orphan, Some(LeftBy::Orphan));
                 (left.facts.confirmable, left.facts.was_spared) = (true, true);
                 left.notes.refused_by_aws = Some(RefusedByAws::new(code, record));
-                left.notes.stuck = Some(Stuck { why: left.why.clone(), way_out: left.way_out_of_orphan(&record.run) });
+                left.notes.stuck = Some(left.stuck_as_spared(code, &left.why, &record.run));
             }
             Some(left)
         }

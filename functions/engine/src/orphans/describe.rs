@@ -109,7 +109,7 @@ fn is_still_named(own: &[Node], links: &Links<'_>, group: usize, name: &str) -> 
 
 /// Says whether Ebb can ask AWS about the resource by its physical ID alone.
 /// A setting or a part ends with what it belongs to, so it needs no question and no entry of its own.
-fn can_be_asked(row: &Row) -> bool {
+pub(crate) fn can_be_asked(row: &Row) -> bool {
     let name = &row.resource_type;
     is_whole_address(name) && !ebb_catalog::is_never_read(name) && (is_store(name) || !is_part(name))
 }

@@ -9,6 +9,7 @@ mod unknown_keys;
 
 use std::collections::BTreeMap;
 
+pub(crate) use describe::can_be_asked;
 pub use describe::{describe, is_settled_in_list, is_settled_in_run};
 use ebb_model::Row;
 use ebb_model::log_groups::LOG_GROUP;

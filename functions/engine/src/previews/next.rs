@@ -295,6 +295,7 @@ mod tests {
             holds_data: true,
             standing: Standing::Deletable,
             why: None,
+            notice_ends_at: None,
         };
         let remains = vec![table; deletable];
         let list = ListOfLeftovers { has_data: true, remains, ..ListOfLeftovers::named(name("Api")) };

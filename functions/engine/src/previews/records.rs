@@ -1,6 +1,6 @@
 //! What Ebb stores of GitHub's answers: the object `ebb/previews/{prefix}/{repository ID}.json`, with a record for each preview.
 //!
-//! A record can only spare a stack. No sweep chooses a stack because of one, so whoever writes a false record deletes nothing.
+//! A record makes no stack due. It can spare a stack, and its patterns tell a sweep which stacks are one preview.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

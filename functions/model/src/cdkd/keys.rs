@@ -147,6 +147,11 @@ pub fn leftovers_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/leftovers.json")
 }
 
+/// Returns the key of the object that says how far Ebb has read what cdkd has retained under a prefix.
+pub fn destroyed_index(prefix: &str) -> String {
+    format!("ebb/index/{prefix}/destroyed.json")
+}
+
 /// A folder with Ebb's own objects for the stacks under a prefix: `runs`, `results` or `sweeps`.
 pub fn own_folder(folder: &str, prefix: &str) -> String {
     format!("ebb/{folder}/{prefix}/")

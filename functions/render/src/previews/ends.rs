@@ -1,18 +1,23 @@
 //! The verdicts for a preview that was due.
 
+use std::time::Duration;
+
+use ebb_catalog::parts::is_store;
 use ebb_engine::leftovers::remains::{Remainder, Standing};
-use ebb_engine::previews::Preview;
 use ebb_engine::previews::progress::Deleted;
 use ebb_engine::previews::records::Attention;
+use ebb_engine::previews::{ListOfLeftovers, Preview};
 use ebb_model::id::nesting;
 use ebb_model::message::with_flags;
+use ebb_model::time::days;
 use ebb_model::{RunResult, StackRef, text};
 
 use super::stays::ambiguities;
-use super::{Level, Outcome, Swept, Verdict, Words, stack_in_words};
-use crate::command::Verb;
+use super::{Level, Outcome, Swept, Verdict, Words, date, stack_in_words};
+use crate::command::{Flag, Verb};
 
 const WAY_OUT: &str = "Remove the cause, set an option such as --delete-data or --remove-protection, or use ebb destroy.";
+const LONG_WAIT: Duration = days(14);
 /// A job's annotation and a comment name so many leftovers.
 pub(super) const MOST_NAMED: usize = 10;
 
@@ -96,6 +101,9 @@ impl Words {
             }
         }
         let end = if has_deleted { self.success() } else { self.gone() };
+        if sentences.is_empty() && preview.own_lists().flat_map(|list| &list.remains).any(awaits_notice) {
+            return self.awaiting_notice(preview, end, has_deleted);
+        }
         if sentences.is_empty() {
             // No entry covers these warnings, or a run for leftovers would have come after the teardown.
             return if has_deleted && !self.is_plan && preview.leftovers.is_empty() { self.deleted(swept) } else { end };
@@ -114,6 +122,43 @@ impl Words {
             (false, false) => Verdict::new(Outcome::Doubtful, "has only leftovers, which stay").saying(Level::Warning, details),
         };
         Verdict { commands: self.to_see_leftovers(preview), attention: Some(Attention::Leftovers), ..verdict }
+    }
+
+    /// All that stays of the preview does so on purpose, and some of it only until its notice is over.
+    fn awaiting_notice(&self, preview: &Preview, end: Verdict, has_deleted: bool) -> Verdict {
+        let mut sentences = Vec::new();
+        for list in preview.own_lists() {
+            for one in list.remains.iter().filter(|one| awaits_notice(one)) {
+                let when =
+                    one.notice_ends_at.map_or("a week after a mail has named it".to_owned(), |at| format!("after {}", date(at)));
+                let what = format!("{} of {}", remainder_in_words(one), stack_in_words(&list.stack));
+                sentences.push(format!("cdkd has retained the {what}, which a night deletes {when}."));
+            }
+        }
+        let verdict = match has_deleted {
+            true => Verdict { headline: format!("{}, but something stays in AWS", end.headline), ..end },
+            // A first night would comment on every pull request that cdkd's own job has ever cleaned up.
+            false => Verdict { is_silent: !self.is_close, ..Verdict::new(Outcome::Waiting, "has only what cdkd has retained") },
+        };
+        verdict.saying(Level::Notice, text::first(&sentences, MOST_NAMED, " "))
+    }
+
+    /// Returns the commands that spare all that the notice names of this list. Only data can be saved, so the rest is dismissed.
+    pub fn ways_out_of_notice(&self, list: &ListOfLeftovers) -> Vec<String> {
+        let stack = &list.stack.stack;
+        let (mut data, mut commands) = (Vec::new(), Vec::new());
+        for one in list.remains.iter().filter(|one| one.is_to_announce()) {
+            if is_store(&one.resource_type) {
+                data.push(one.physical_id.as_str());
+            } else {
+                commands.push(Verb::DismissLeftovers.with_name(stack).flags([Flag::Name(&one.physical_id)]));
+            }
+        }
+        if !data.is_empty() {
+            commands.insert(0, Verb::Save.with_name(stack).names(data));
+        }
+        let request = ebb_model::Request { region: Some(list.stack.region.clone()), ..self.place.request() };
+        commands.into_iter().map(|command| self.ebb.write_at(command, &request)).collect()
     }
 
     fn to_see_leftovers(&self, preview: &Preview) -> Vec<crate::command::NextCommand> {
@@ -156,6 +201,18 @@ impl Words {
         let failed = Verdict::failed(swept.failure.unwrap_or(RunResult::Refused), sentences.join(" "));
         let headline = if self.is_plan { "would stay, and needs attention".to_owned() } else { failed.headline.clone() };
         Verdict { headline, commands: swept.commands.clone(), ..failed }
+    }
+
+    /// Another preview needs this one, as that of a stacked pull request can. That ends by itself, unless it has `waited` for long.
+    pub fn waits_for_preview(&self, swept: &Swept, waited: Duration) -> Verdict {
+        let public = "A night deletes it once the other preview no longer needs it.";
+        let waits = Verdict { public, ..Verdict::new(Outcome::Waiting, "waits for another preview") };
+        let details = format!("{} {public}", swept.problems.join(" "));
+        if waited < LONG_WAIT {
+            return waits.saying(Level::Notice, details);
+        }
+        let details = format!("{details} Deploy that preview without this one, or close its pull request.");
+        Verdict { attention: Some(Attention::NotDeleted), ..waits.saying(Level::Warning, details) }
     }
 
     /// The pull request was reopened after its teardown had started.
@@ -206,6 +263,10 @@ impl Words {
     }
 }
 
+fn awaits_notice(one: &Remainder) -> bool {
+    one.standing == Standing::AwaitsNotice
+}
+
 /// `table Orders`.
 pub fn remainder_in_words(one: &Remainder) -> String {
     let name = one.id.split_once('/').map_or(one.id.as_str(), |(_, logical_id)| logical_id);
@@ -215,6 +276,7 @@ pub fn remainder_in_words(one: &Remainder) -> String {
 pub(super) fn why_it_stays(standing: Standing) -> &'static str {
     match standing {
         Standing::PendingDeletion => "AWS deletes it after its waiting period",
+        Standing::AwaitsNotice => "cdkd has retained it, so a night deletes it only a week after a mail has named it",
         Standing::Saved => "someone has saved it, or data that needs it",
         Standing::Needed => "something else needs it",
         Standing::ForAccount => "others in the account can rely on it",

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ebb_api::progress::waits::ChosenBySweep;
 use ebb_engine::sweep::select::{ByItself, Excluded};
 use ebb_engine::sweep::summary::for_preview::is_among;
 use ebb_engine::sweep::summary::{StackReport, SweepOutput, WarningGroup};
@@ -30,6 +31,8 @@ pub struct Swept {
     pub(super) endangered: Vec<String>,
     /// The stacks that a keep or a guardrail holds.
     pub(super) held: BTreeSet<StackRef>,
+    /// Whether its stacks stay only because a stack of another preview imports from them or needs them.
+    pub waits_for_preview: bool,
 }
 
 impl Swept {
@@ -64,13 +67,20 @@ impl Swept {
     }
 
     /// Notes the data that a stopped sweep has `planned` to delete of the preview's `stacks`. It has no output that would say more.
-    pub fn note_stopped(&mut self, planned: &[StackReport], stacks: &BTreeSet<StackRef>) {
+    pub fn note_stopped(&mut self, planned: &[ChosenBySweep], stacks: &BTreeSet<StackRef>) {
         for report in
             planned.iter().filter(|report| is_among(stacks, &report.stack, &report.region) && !report.lost_data.is_empty())
         {
             let names = Vec::from_iter(report.lost_data.iter().map(|name| short_path(&report.stack, name)));
             self.endangered.push(text::display(&format!("{} of {}", names.join(", "), report.stack)));
         }
+    }
+
+    /// Notes whether the preview's `stacks` only wait for one that `is_other_preview` takes. The reason of a wait names that stack.
+    pub fn note_wait(&mut self, output: &SweepOutput, stacks: &BTreeSet<StackRef>, is_other_preview: impl Fn(&str) -> bool) {
+        let excluded = Vec::from_iter(output.excluded.iter().filter(|one| is_among(stacks, &one.stack, &one.region)));
+        let only_waits = excluded.len() == self.problems.len() && excluded.iter().all(|one| one.waits());
+        self.waits_for_preview = only_waits && excluded.iter().flat_map(|one| one.reason.split([' ', '/'])).any(is_other_preview);
     }
 
     /// Says whether a teardown may have deleted a part of a stack.

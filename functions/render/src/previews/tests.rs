@@ -38,6 +38,7 @@ fn with_remains(standings: &[Standing]) -> Preview {
         holds_data: true,
         unverified: false,
         why: None,
+        notice_ends_at: None,
     });
     let list = ListOfLeftovers { has_data: true, remains: remains.collect(), ..ListOfLeftovers::named(name("Shop-pr-42-Data")) };
     Preview { leftovers: vec![list], ..preview(&[]) }

@@ -56,6 +56,9 @@ pub struct Verdict {
     /// Whether the run could not find out if the preview needs a person.
     #[serde(skip)]
     pub is_undecided: bool,
+    /// Whether the pull request gets no comment about it.
+    #[serde(skip)]
+    pub is_silent: bool,
     /// Whether it is an error of GitHub or Ebb that concerns other previews alike.
     #[serde(skip)]
     pub is_general: bool,
@@ -74,6 +77,7 @@ impl Verdict {
             public: "",
             attention: None,
             is_undecided: false,
+            is_silent: false,
             is_general: false,
         }
     }

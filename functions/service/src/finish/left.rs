@@ -154,7 +154,9 @@ pub(crate) fn warn(record: &mut RunRecord) {
     {
         record.warn(Caution::LeftExposed, &buckets);
     }
+    // `delete-everything` goes on with the leftovers, and then reports what is really left.
     if record.run.options.delete_logs
+        && record.run.options.made_within.is_none()
         && let Some(logs) = logs_warning(record)
     {
         record.warn(Caution::General, &logs);
@@ -166,6 +168,7 @@ pub(crate) fn warn(record: &mut RunRecord) {
 fn cancelled_warning(record: &RunRecord) -> Option<String> {
     let mut left =
         Vec::from_iter(record.traces.candidates.iter().filter(|it| it.facts.is_of_cancelled_deployment() && it.has_entry()));
+    left.retain(|candidate| !candidate.is_found_among(&record.traces.candidates));
     left.sort_by_key(|candidate| !candidate.physical_id.is_empty());
     let mut names = Vec::new();
     for candidate in &left {

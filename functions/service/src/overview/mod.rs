@@ -14,6 +14,7 @@ use ebb_model::{Result, Run};
 use ebb_runtime::machines::Machines;
 use ebb_runtime::scheduler::Scheduler;
 use ebb_runtime::settings::Settings;
+use ebb_runtime::topics::Topics;
 use ebb_store::StateIndex;
 use ebb_store::leftovers::still_left::StillLeft;
 use site::Site;
@@ -26,6 +27,7 @@ pub struct OverviewDeps {
     pub machines: Arc<dyn Machines>,
     pub settings: Settings,
     pub(crate) scheduler: Option<Arc<dyn Scheduler>>,
+    pub(crate) topics: Option<Arc<dyn Topics>>,
     pub index: Arc<StateIndex>,
     location: OnceCell<Site>,
     /// The runs of executions.
@@ -44,6 +46,7 @@ impl OverviewDeps {
             machines,
             settings,
             scheduler: None,
+            topics: None,
             index: Arc::default(),
             location: OnceCell::new(),
             runs: Cache::default(),
@@ -55,6 +58,11 @@ impl OverviewDeps {
     /// Returns these dependencies with a scheduler. Without a scheduler, no schedule is known.
     pub fn with_scheduler(self, scheduler: Arc<dyn Scheduler>) -> Self {
         OverviewDeps { scheduler: Some(scheduler), ..self }
+    }
+
+    /// Returns these dependencies with a client of SNS. Without that, no topic is known to have a subscriber.
+    pub fn with_topics(self, topics: Arc<dyn Topics>) -> Self {
+        OverviewDeps { topics: Some(topics), ..self }
     }
 
     /// Returns the reader that says which leftovers under `prefix` no state records again.

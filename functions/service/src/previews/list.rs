@@ -13,7 +13,7 @@ use ebb_engine::sweep::failures::Failures;
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::MadeWithin;
 use ebb_model::{Instant, Result, Scope, StackRef};
-use ebb_store::leftovers::{StackList, unusable};
+use ebb_store::leftovers::{StackList, retained_by_cdkd, unusable};
 use ebb_store::saving::is_saved_stack;
 use ebb_store::{previews, try_at_once};
 
@@ -33,6 +33,14 @@ pub async fn list(site: &Site, wanted: &Wanted, deps: &OverviewDeps) -> Result<P
         Box::pin(reader.lists())
     )?;
     let mut answer = Previews { max_stacks: deps.guardrails.max_stacks, ..Previews::default() };
+    if wanted.is_first_look {
+        let (clock, is_meant) = (&*deps.services.clock, |stack: &StackRef| reader.numbers(stack).is_some());
+        let copied = Box::pin(retained_by_cdkd::copy(&*site.bucket, clock, &site.prefix, &stored.objects, is_meant)).await?;
+        if copied.has_changed_lists {
+            lists = Box::pin(reader.lists()).await?;
+        }
+        answer.warnings = copied.warnings;
+    }
     let mut reads = Vec::new();
     for tree in stored.trees.iter().filter(|tree| reader.is_in_region(&tree.stack_ref())) {
         answer.fits_any_stack = answer.fits_any_stack || !reader.patterns.numbers(&tree.stack).is_empty();
@@ -220,5 +228,6 @@ fn unreadable(stack: &StackRef) -> Remainder {
         holds_data: true,
         unverified: false,
         why: None,
+        notice_ends_at: None,
     }
 }

@@ -80,7 +80,7 @@ async fn a_state_of_schema_19_goes_with_the_key_that_cdkd_holds_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_ledger_names_the_table_of_a_killed_deployment() {
+async fn the_ledger_or_the_hash_names_the_table_of_a_killed_deployment() {
     for has_ledger in [true, false] {
         let mut bucket = RealBucket::read("cancelled");
         // A process that is killed writes no journal.
@@ -92,7 +92,7 @@ async fn only_the_ledger_names_the_table_of_a_killed_deployment() {
         assert!(record.resources.values().all(|row| row.resource_type != TABLE), "the ledger does not prove whose table it is");
         let entries = list(&fixture, CANCELLED).await;
         let names = Vec::from_iter(entries.iter().map(|entry| entry.physical_id.as_str()));
-        assert_eq!(names.contains(&"Shop-pr-7-Api-Orders-c817a28be687"), has_ledger, "{names:?}");
+        assert!(names.contains(&"Shop-pr-7-Api-Orders-c817a28be687"), "{has_ledger} {names:?}");
         assert!(entries.iter().all(|entry| entry.resource_type == TABLE), "the state records the queue: {entries:?}");
     }
 }
@@ -132,6 +132,6 @@ async fn the_events_of_its_earlier_parent_show_whether_a_moved_stack_has_made_it
         let record = tear_down(&fixture, run, &[]).await;
         let id = format!("{MOVED}/Orders");
         assert!(record.resources[&id].check.needs_proof);
-        assert_eq!(record.traces.made.contains_key(&id), !is_imported, "{is_parent_deleted}");
+        assert_eq!(record.traces.made.get(&id).is_some_and(|made| made.is_create_seen), !is_imported, "{is_parent_deleted}");
     }
 }

@@ -2,6 +2,7 @@
 //! `ebb_engine::leftovers`.
 
 pub mod adoptable;
+pub mod retained_by_cdkd;
 pub mod saved_rows;
 pub mod still_left;
 
@@ -164,6 +165,11 @@ pub async fn dismiss(
     change(bucket, clock, &key.leftovers(), edit).await
 }
 
+/// Notes in the list of a stack that a mail has announced the delete of these entries.
+pub async fn note_announced(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, named: &[Entry]) -> Result<()> {
+    Ok(change(bucket, clock, &key.leftovers(), |list| list.note_announced(named, clock.now())).await?)
+}
+
 /// Writes what a sweep has seen of the list `seen`, without a lock, and removes the rows of the entries that end. Returns warnings.
 pub async fn note(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, seen: &List, update: &Update) -> Result<Vec<String>> {
     if !update.is_needed() && !seen.has_closed(clock.now()) {
@@ -205,7 +211,7 @@ async fn apply(
     if !update.is_needed() {
         return Ok(Vec::new());
     }
-    let saved = saved_candidates(bucket, key, update).await?;
+    let saved = saved_candidates(bucket, key, &update.left).await?;
     let key = key.leftovers();
     let mut object = if_unchanged::Update::new(bucket, clock, &key);
     if let Some(ReadAhead(read)) = read {
@@ -226,9 +232,9 @@ async fn apply(
 
 /// Returns the new entries for saved data that only the stack's history has named. A teardown never deletes such data, so it has
 /// not read these marks. But the list has to show the saving, or a preview would count the data as still to be deleted.
-async fn saved_candidates(bucket: &dyn Bucket, key: &StackKey, update: &Update) -> Result<Vec<Entry>> {
+async fn saved_candidates(bucket: &dyn Bucket, key: &StackKey, new: &[Entry]) -> Result<Vec<Entry>> {
     let is_savable = |entry: &&Entry| entry.facts.was_candidate && entry.is_data_for_choices() && entry.needs_mark();
-    let entries = Vec::from_iter(update.left.iter().filter(is_savable));
+    let entries = Vec::from_iter(new.iter().filter(is_savable));
     let paths = Vec::from_iter(entries.iter().map(|entry| MarkPaths::in_stack(key).leftover(entry)));
     let reads = Vec::from_iter(paths.iter().map(|path| marks::holders(bucket, path)));
     let mut saved = Vec::new();

@@ -39,10 +39,11 @@ async fn refusal(fixture: Fixture) -> Option<Code> {
 #[tokio::test(start_paused = true)]
 async fn a_table_needs_the_files_of_cdkd_and_the_date_of_aws() {
     assert_eq!(refusal(table(json!({}))).await, None);
-    let (mut imported, older) = (table(json!({})), table(json!({})));
+    let (mut imported, older, restored) = (table(json!({})), table(json!({})), table(json!({})));
+    *restored.provider.created_at.lock().unwrap() = Some(T - Duration::from_mins(50));
     imported.request.task.made = None;
     *older.provider.created_at.lock().unwrap() = Some(T - Duration::from_hours(3));
-    assert_eq!([refusal(imported).await, refusal(older).await], [Some(Code::UnprovenOrigin); 2]);
+    assert_eq!([refusal(imported).await, refusal(older).await, refusal(restored).await], [Some(Code::UnprovenOrigin); 3]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -172,7 +172,7 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
     let mut opened = stored.clone();
     opened["entries"][0]["cause"] = json!("finalSnapshot");
     assert_eq!(json!(migrate::leftovers(stored.to_string().as_bytes()).unwrap()), opened);
-    assert_eq!(migrate::leftovers(br#"{"version": 9, "entries": []}"#), Err(ListError::Newer(9)));
+    assert_eq!(migrate::leftovers(br#"{"version": 10, "entries": []}"#), Err(ListError::Newer(10)));
     assert_eq!(migrate::leftovers(br#"{"entries": []}"#), Err(ListError::Unreadable));
 }
 

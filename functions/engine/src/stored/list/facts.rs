@@ -88,10 +88,12 @@ pub struct Facts {
     /// that, or if a person may have taken the resource out of its state. Lists before version 8 do not have this.
     pub made: Option<Made>,
     /// Says whether `delete-everything` has taken this orphan out of a state, because it lacked the proof or a person had protected
-    /// it. Lists before version 9 do not have this, nor the next one.
+    /// it. Lists before version 9 do not have this, nor the next two.
     pub was_spared: bool,
     /// Says whether the leftover is no data, and its template would have deleted it. `delete-everything` needs no proof for it.
     pub needs_no_proof: bool,
+    /// Says whether Ebb has taken the entry from cdkd's `retained.json`.
+    pub is_from_retained_file: bool,
     /// Has the properties that follow from the `needs` of an entry of an earlier release. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
 }

@@ -16,10 +16,16 @@ pub struct Notes {
     pub used_by: BTreeSet<String>,
     /// Says when a run or a sweep first found that the last of those states does not need the leftover any more.
     pub unused_since: Option<Instant>,
-    /// These states have needed it, and no longer do. Lists before version 9 do not have this, nor the next one.
+    /// These states have needed it, and no longer do. Lists before version 9 do not have this, nor the next four.
     pub earlier_users: BTreeSet<String>,
     /// Says whether the last run of `delete-everything` has left it for something that needs it.
     pub is_needed: bool,
+    /// Says whether a run of `delete-everything` has left it. The workflow then sends the one mail, if it needs a person.
+    pub is_left_by_workflow: bool,
+    /// Says whether that run lacked the proof, or a person had protected it. No schedule deletes it then.
+    pub needs_confirmation: bool,
+    /// Says when a mail has told that `delete-everything` is going to delete what cdkd has retained.
+    pub announced_at: Option<Instant>,
     /// Says when a deployment of the stack last asked for the leftover's name, and failed.
     pub wanted_at: Option<Instant>,
     /// Has the answer of AWS for which the leftover stayed when a run last checked it.

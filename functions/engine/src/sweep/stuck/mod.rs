@@ -91,7 +91,7 @@ impl StuckLeftover {
     pub fn from_entry(StackRef { stack, region }: &StackRef, entry: &Entry) -> Option<StuckLeftover> {
         let stuck = entry.stuck()?;
         let usual: &[RequestOption] = match entry.option().and_then(RequestOption::from_field) {
-            _ if entry.is_confirmable_orphan() => {
+            _ if entry.is_confirmable_orphan() || entry.notes.needs_confirmation => {
                 &[RequestOption::DeleteData, RequestOption::DeleteRetained, RequestOption::ConfirmResources]
             }
             _ if entry.facts.was_candidate => &[RequestOption::DeleteData, RequestOption::DeleteRetained],

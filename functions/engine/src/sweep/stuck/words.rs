@@ -35,6 +35,7 @@ fn origin(entry: &Entry) -> Origin {
         Some(LastSeen::InUnfinishedRun | LastSeen::Begun) => (" of a cancelled deployment", " of a cancelled deployment"),
         // A person has to know that before they confirm its delete.
         Some(LastSeen::InState) => (", which someone may have saved", " that someone may have saved"),
+        Some(LastSeen::RetainedByCdkd) => (", which cdkd retained", " that cdkd retained"),
         Some(LastSeen::InUnfinishedDestroy) | None => return UNKNOWN,
     };
     Origin { singular, plural }

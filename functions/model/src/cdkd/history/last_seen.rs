@@ -14,6 +14,8 @@ pub enum LastSeen {
     Replaced,
     RolledBack,
     InUnfinishedDestroy,
+    /// cdkd has retained it in a life that no teardown has ended.
+    RetainedByCdkd,
     /// Nothing: someone may have taken it out of the state, or the events are deleted.
     #[serde(other)]
     InState,
@@ -30,6 +32,7 @@ impl LastSeen {
             LastSeen::Replaced => "a deployment replaced it, and retained it",
             LastSeen::RolledBack => "a failed deployment created it, and its rollback retained it",
             LastSeen::InUnfinishedDestroy => "a destroy that did not finish took it out of the state",
+            LastSeen::RetainedByCdkd => "cdkd has retained it, and no state records it now",
         }
     }
 

@@ -9,12 +9,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{CLOCKS_DIFFER, Name, PastRun, Place};
+use super::{BUCKET, CLOCKS_DIFFER, Name, PastRun, Place};
 use crate::Instant;
 use crate::json::is_default;
+use crate::log_groups::LOG_GROUP;
 use crate::request::MadeWithin;
 
 /// cdkd deletes the events of all runs but the last so many.
@@ -47,9 +49,18 @@ impl Made {
     /// Says whether the date that AWS gives for the resource, if any, completes the proof.
     pub fn agrees_with(self, created_at: Option<Instant>, within: MadeWithin) -> bool {
         let Some(at) = created_at else { return self.is_create_seen };
-        // If the maker is known, a later date is no objection here. The check for a resource that was created again judges it.
+        // If the maker is known, [`Made::is_over_before`] judges a later date.
         let is_in_time = self.rules_out_import() || self.after.is_set() && at <= self.before;
         at >= within.from && at + CLOCKS_DIFFER >= self.after && is_in_time
+    }
+
+    /// Says whether AWS has created a resource of this type after the create had ended. Someone has then made another one with that
+    /// name, for example from a backup, and has imported it. S3 moves the date of a bucket, AWS makes a log group again at its next
+    /// line, and a snapshot is always later.
+    pub fn is_over_before(self, created_at: Instant, resource_type: &str) -> bool {
+        let can_be_later = [BUCKET, LOG_GROUP].contains(&resource_type) || ebb_catalog::copies::is_copy(resource_type);
+        let dated_late = Duration::from_secs(u64::from(ebb_catalog::find(resource_type).dated_late));
+        !can_be_later && created_at > self.before + CLOCKS_DIFFER + dated_late
     }
 
     /// Says whether cdkd's files alone show that a deployment has made a resource with this name.
@@ -132,7 +143,9 @@ impl Creates {
                     let after = places.begun.remove(&line.place()).unwrap_or(create.made).after;
                     places.current.insert(line.place(), name.clone());
                     self.removed.remove(&name);
-                    self.by_name.entry(name).or_insert(Create { made: Made { after, ..create.made }, ..create });
+                    let first = self.by_name.entry(name).or_insert(Create { made: Made { after, ..create.made }, ..create });
+                    // A later deployment may have made it again.
+                    first.made.before = create.made.before;
                 }
                 ("RESOURCE_SUCCEEDED", _, Some(name)) => {
                     let earlier = places.current.insert(line.place(), name.clone());
@@ -187,8 +200,6 @@ impl Creates {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     const WITHIN: MadeWithin = MadeWithin { from: Instant::from_millis(100_000), until: Instant::from_millis(900_000) };

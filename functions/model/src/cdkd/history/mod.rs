@@ -13,6 +13,7 @@
 //! | the `orphans` of a state, since cdkd 0.289.0 | the whole records of what rollbacks have retained |
 //! | `create-tokens.json` | the names of creates that a killed deployment has sent |
 
+mod destroyed;
 mod earlier_keys;
 mod from_events;
 mod from_ledger;
@@ -30,6 +31,7 @@ mod written_keys;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+pub use destroyed::{FileOfStack, RetainedByCdkd, retained_by_cdkd};
 use earlier_keys::Aliases;
 pub use earlier_keys::{AliasTarget, EarlierKeys};
 use ebb_catalog::parts::is_store;
@@ -43,7 +45,7 @@ pub use made::Made;
 use origin::Evidence;
 pub use origin::{InVersion, Unproven};
 pub use push::{MOST_SKEW, Push, PushEnd};
-pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life};
+pub use runs::{PastRun, Period, StateNow, empty_state, end_of_last_life, has_destroy_of_cdkd};
 pub use sample::{Sample, Sizes, sample};
 use serde::{Deserialize, Serialize};
 pub use tried_creates::TriedCreate;
@@ -218,7 +220,7 @@ pub struct History {
     recorded_identities: std::collections::HashSet<Identity>,
     seen: BTreeMap<Name, Unrecorded>,
     begun: BTreeMap<Place, Unrecorded>,
-    /// The creates whose IDs only a ledger has.
+    /// The creates whose IDs only a ledger has, or that follow from the hash.
     sent: Vec<Unrecorded>,
     endings: Vec<Ending>,
     /// The data stores of today's states.
@@ -367,6 +369,7 @@ impl History {
                 candidates.push(seen);
             }
         }
+        self.add_generated_names(&candidates);
         // No state has recorded these, so no person can have taken them out of one.
         for sent in std::mem::take(&mut self.sent) {
             candidates.push(Unrecorded { made: self.made_earlier(&sent.stack, &sent.row), ..sent });
@@ -377,6 +380,20 @@ impl History {
             candidates.push(Unrecorded { made: self.made_earlier(&writer.stack, &writer.row), ..writer });
         }
         candidates
+    }
+
+    /// Adds a candidate for each create that has only begun, under the name that cdkd would have generated. Its template may have
+    /// chosen another one, so the begun create stays a candidate, too.
+    fn add_generated_names(&mut self, known: &[Unrecorded]) {
+        for begun in self.begun.values().filter(|begun| begun.wanted_name.is_none()) {
+            for name in self.evidence.generated_names(&begun.stack, &begun.row) {
+                let is_known = known.iter().chain(&self.sent).any(|seen| seen.is(&begun.row.resource_type, &name));
+                let row = Row { physical_id: Some(name), ..begun.row.clone() };
+                if !is_known && self.unrecorded_name(&row).is_some() {
+                    self.sent.push(Unrecorded { row, last_seen: LastSeen::InUnfinishedRun, ..begun.clone() });
+                }
+            }
+        }
     }
 
     /// Returns the name of a resource that can be a candidate.

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::made::Creates;
-use super::{History, MOST_SKEW, Made, Name, PastRun};
+use super::{BUCKET, History, MOST_SKEW, Made, Name, PastRun};
 use crate::cdkd::state::Origin;
 use crate::cdkd::state::ledger::SentCreate;
 use crate::{Instant, Row, StateDoc, text};
@@ -77,15 +77,34 @@ impl Evidence {
         }
         for instance in self.instances.get(stack).into_iter().flatten() {
             for generation in 0..MOST_GENERATIONS {
-                let end = if generation == 0 { String::new() } else { format!("\0{generation}") };
-                let digest = text::digest(format!("{instance}\0{}{end}", row.template_id()).as_bytes());
-                if hashes.contains(&&digest[..HASH_DIGITS]) {
+                if hashes.contains(&hash_of(instance, row.template_id(), generation).as_str()) {
                     return true;
                 }
             }
         }
         false
     }
+
+    /// Returns the names that cdkd would have generated for the first create of this table or bucket.
+    pub(super) fn generated_names(&self, stack: &str, row: &Row) -> Vec<String> {
+        let start = format!("{stack}-{}", row.logical_id);
+        let (start, longest) = match row.resource_type.as_str() {
+            "AWS::DynamoDB::Table" | "AWS::DynamoDB::GlobalTable" => (start, 255),
+            BUCKET => (start.to_lowercase(), 63),
+            _ => return Vec::new(),
+        };
+        let words = Vec::from_iter(start.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()));
+        let mut start = words.join("-");
+        start.truncate(longest - HASH_DIGITS - 1);
+        let instances = self.instances.get(stack).into_iter().flatten();
+        instances.map(|instance| format!("{}-{}", start.trim_end_matches('-'), hash_of(instance, &row.logical_id, 0))).collect()
+    }
+}
+
+/// Returns the end of a generated name.
+fn hash_of(instance: &str, logical_id: &str, generation: u32) -> String {
+    let end = if generation == 0 { String::new() } else { format!("\0{generation}") };
+    text::digest(format!("{instance}\0{logical_id}{end}").as_bytes())[..HASH_DIGITS].to_owned()
 }
 
 /// Returns the evidence of a record that cdkd has written at the time `at`, right after the create.
@@ -141,7 +160,7 @@ impl History {
             return best.map(|made| Made { last_deployed_at, ..made });
         }
         // Whichever deployment of this life has made it, AWS's date only has to fit the pull request.
-        let made = best.unwrap_or(Made { before: last_deployed_at, ..Made::default() });
+        let made = best.unwrap_or(Made { before: last_deployed_at + LONGEST_CREATE, ..Made::default() });
         Some(Made { after: Instant::EPOCH, is_maker_known: true, last_deployed_at, ..made })
     }
 

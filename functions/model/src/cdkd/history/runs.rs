@@ -164,6 +164,12 @@ pub fn end_of_last_life(index: &[u8], state: StateNow) -> Option<String> {
     None
 }
 
+/// Says whether the index of events has a destroy that is no teardown of Ebb.
+pub fn has_destroy_of_cdkd(index: &[u8]) -> bool {
+    let runs = json::member::<Vec<Value>>(index, "runs").unwrap_or_default();
+    runs.iter().any(|run| run["command"] == "destroy" && !run["cdkdVersion"].as_str().is_some_and(is_ebb))
+}
+
 /// Returns the state of a stack whose first deployment has begun to create resources and has written none: no resources, and the
 /// time of its last event. `None` for any other stack. `runs` are those of this life, the oldest first. Neither a teardown nor a
 /// command that waits for the lock changes it.

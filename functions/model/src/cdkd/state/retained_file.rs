@@ -5,7 +5,7 @@ use ebb_catalog::is_custom_resource;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::Row;
+use super::{Row, bare_row};
 use crate::cdkd::id_case::is_same_id;
 use crate::{Instant, ProvisionedBy, text};
 
@@ -63,6 +63,20 @@ impl RetainedFile {
 
     pub fn entries(&self) -> Vec<&Value> {
         self.resources.iter().collect()
+    }
+
+    /// Returns a row with the type and the IDs of each entry, and when it was retained. That is 0 if the entry does not tell.
+    pub fn rows(&self) -> Vec<(Instant, Row)> {
+        let mut rows = Vec::new();
+        for entry in &self.resources {
+            if let [Some(logical_id), Some(resource_type), Some(physical_id)] =
+                ["logicalId", "resourceType", "physicalId"].map(|field| entry[field].as_str())
+            {
+                let at = Instant::from_json(&entry["keptAt"]).unwrap_or_default();
+                rows.push((at, bare_row(logical_id, resource_type, physical_id)));
+            }
+        }
+        rows
     }
 
     /// When the resource was last retained.

@@ -26,6 +26,12 @@ async fn is_in_force(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(cx.aws.apigateway().get_account().send().await?.cloudwatch_role_arn() == Some(role))
 }
 
+/// Says whether the account's setting names the role with this name.
+pub(crate) async fn names_role(name: &str, cx: &Cx<'_>) -> Result<bool> {
+    let account = cx.aws.apigateway().get_account().send().await.about_another_resource()?;
+    Ok(account.cloudwatch_role_arn().is_some_and(|arn| arn.rsplit('/').next() == Some(name)))
+}
+
 /// An API that outlives the run, if the setting is in force. Any API counts, because none can switch its logs on without the setting.
 pub(crate) async fn other_apis<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     if !is_in_force(r, cx).await? {

@@ -40,6 +40,12 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     }
     let claim = match r.resource_type.as_str() {
         "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
+        // Without its row, no entry of that setting holds the role.
+        #[cfg(feature = "all-services")]
+        "AWS::IAM::Role" if !r.properties.contains_key("AssumeRolePolicyDocument") => {
+            let is_in_force = super::api_gateway::account::names_role(unmasked_id(r)?, cx).await?;
+            is_in_force.then(|| "API Gateway writes the logs of this region with it".to_owned())
+        }
         // Such a run compares the accounts with those of the template.
         _ if cx.run.options.made_within.is_some() => None,
         _ => shared_with(&sharing::other_accounts(r, cx).await?),

@@ -1,4 +1,4 @@
-//! The other accounts that the policy of a bucket, a key, a secret or a table admits.
+//! The other accounts that the policy of a bucket, a key, a secret, a repository or a table admits.
 
 use ebb_model::json::items;
 use ebb_model::provider::sharing::admitted;
@@ -13,13 +13,19 @@ pub(crate) async fn other_accounts(r: &Resource, cx: &Cx<'_>) -> Result<Vec<Stri
     Ok(admitted(items(&policy["Statement"]), &cx.run.account))
 }
 
-/// Reads the policy of a table, a key, a bucket or a secret. Returns `None` if it has none, and for any other type.
+/// Reads the policy of a table, a repository, a key, a bucket or a secret. Returns `None` if it has none, and for any other type.
 async fn policy(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let (id, aws) = (unmasked_id(r)?, cx.aws);
     Ok(match r.resource_type.as_str() {
         "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => {
             let found = aws.dynamodb().get_resource_policy().set_resource_arn(arn_of(r, cx)).send().await;
             found.ignore(&["PolicyNotFoundException"])?.and_then(|found| found.policy)
+        }
+        #[cfg(feature = "all-services")]
+        "AWS::ECR::Repository" => {
+            let name = Arn::parse(id).map_or(id, |arn| arn.resource.trim_start_matches("repository/"));
+            let found = aws.ecr().get_repository_policy().repository_name(name).send().await;
+            found.ignore(&["RepositoryPolicyNotFoundException"])?.and_then(|found| found.policy_text)
         }
         "AWS::KMS::Key" | "AWS::KMS::ReplicaKey" => {
             aws.kms().get_key_policy().key_id(id).policy_name("default").send().await?.policy

@@ -291,6 +291,17 @@ async fn the_first_record_proves_a_key_and_a_chosen_name_after_cdkd_has_deleted_
 }
 
 #[tokio::test(start_paused = true)]
+async fn no_sweep_takes_a_retained_import_once_the_workflow_has_left_it() {
+    let mut closed = Closed::from_history(RecordedHistory::of_today("imported"), json!({})).await;
+    assert_eq!(closed.survivors().await, [TABLE]);
+    let sweep = closed.preview.delete_leftovers(everything(), &[]).await;
+    let table = closed.preview.entry(TABLE).await;
+    assert!(closed.preview.has(TABLE) && table.stuck().is_some() && !table.calls_in(&sweep.run));
+    closed.preview.delete_leftovers(all_options(), &[&table]).await;
+    assert!(!closed.preview.has(TABLE));
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_import_stays_without_any_event_and_with_the_policy_delete_and_no_sweep_takes_it() {
     let mut history = without(RecordedHistory::of_today("imported"), "/deployments/");
     for version in history.versions.iter_mut().filter(|version| version.key.ends_with("/state.json")) {
@@ -375,12 +386,12 @@ async fn a_log_group_that_aws_has_made_follows_its_function() {
 
 #[tokio::test(start_paused = true)]
 async fn the_events_of_another_stack_of_the_preview_prove_a_table_that_has_moved_from_there() {
-    for (stacks, goes) in [(["Moved", "Replaced"].as_slice(), true), (&["Moved"], false)] {
-        let mut history = without_old_states(RecordedHistory::of_today("replaced"));
+    for (stacks, goes) in [(["Moved", "Renamed"].as_slice(), true), (&["Moved"], false)] {
+        let mut history = without_old_states(RecordedHistory::of_today("renamed"));
         let at = history.ended_at();
         for version in history.versions.iter_mut().filter(|version| version.key.ends_with("/state.json")) {
-            version.key = version.key.replace("/Replaced/", "/Moved/");
-            version.body = version.body.take().map(|body| body.replace(r#""Replaced""#, r#""Moved""#));
+            version.key = version.key.replace("/Renamed/", "/Moved/");
+            version.body = version.body.take().map(|body| body.replace(r#""Renamed""#, r#""Moved""#));
             version.at = at;
         }
         history.stack = "Moved".to_owned();

@@ -7,6 +7,7 @@ mod failed_deployments;
 mod made_within;
 mod many_pushes;
 mod restoring;
+mod retained_by_cdkd;
 mod rule;
 mod saved_buckets;
 mod saving;

@@ -53,7 +53,12 @@ async fn after_every_history_all_is_gone_recorded_or_listed_and_no_data_has_lost
             let plan = preview.tear_down(dry).await;
             let record = preview.run(Run { plan: Some(plan.run.run_id), ..run(&preview.stack, REGION, options) }).await;
             assert!(record.ended.as_ref().unwrap().result.succeeds(), "{name}: {:?}", record.ended);
-            assert_eq!(plan.traces.candidates, record.traces.candidates, "{name}");
+            // A plan does not search for the evidence that only the leftovers need.
+            let mut planned = plan.traces.candidates;
+            for (candidate, found) in planned.iter_mut().zip(&record.traces.candidates) {
+                candidate.facts.made = found.facts.made;
+            }
+            assert_eq!(planned, record.traces.candidates, "{name}");
             assert_nothing_is_lost(&preview).await;
             preview.delete_leftovers(all_options(), &[]).await;
             assert_nothing_is_lost(&preview).await;

@@ -41,6 +41,23 @@ impl Events {
 
     /// Reads the runs that had begun by `time`, in the life that the stack had then. Later teardowns do not hide them.
     pub async fn until(bucket: &dyn Bucket, key: &StackKey, time: Instant) -> Result<Events, BucketError> {
+        let ends_earlier_life = |run: &PastRun| run.written_at < time && run.ends_life(StateNow::MayExist);
+        let mut events = Events::back_to(bucket, key, ends_earlier_life).await?;
+        events.runs.retain(|run| run.began_at() <= time);
+        Ok(events)
+    }
+
+    /// Reads the last `MOST_RUNS` runs, whichever life they belong to.
+    pub async fn of_all_lives(bucket: &dyn Bucket, key: &StackKey) -> Result<Events, BucketError> {
+        Events::back_to(bucket, key, |_| false).await
+    }
+
+    /// Reads the runs after the last one that `is_too_early`.
+    async fn back_to(
+        bucket: &dyn Bucket,
+        key: &StackKey,
+        is_too_early: impl Fn(&PastRun) -> bool,
+    ) -> Result<Events, BucketError> {
         let folder = key.deployments();
         let mut events = Events::default();
         let listed = events.gaps.unless_withheld(listed_under(bucket, &folder).await, WITHHELD)?;
@@ -48,9 +65,7 @@ impl Events {
         for file in listed.iter().rev() {
             files.extend(file.key.strip_prefix(&folder).and_then(|name| name.strip_suffix(".jsonl")).map(|id| (id, file)));
         }
-        let ends_earlier_life = |run: &PastRun| run.written_at < time && run.ends_life(StateNow::MayExist);
-        events.read_back(bucket, &files, ends_earlier_life).await?;
-        events.runs.retain(|run| run.began_at() <= time);
+        events.read_back(bucket, &files, is_too_early).await?;
         Ok(events)
     }
 

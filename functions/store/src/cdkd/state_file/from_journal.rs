@@ -137,7 +137,7 @@ pub async fn gaps(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Result<Vec<
 }
 
 /// The stack in whose folder `object` is, and its name there.
-fn split<'a>(prefix: &str, object: &'a str) -> Option<(StackKey, &'a str)> {
+pub(crate) fn split<'a>(prefix: &str, object: &'a str) -> Option<(StackKey, &'a str)> {
     let (stack, rest) = object.strip_prefix(prefix)?.strip_prefix('/')?.split_once('/')?;
     let (region, name) = rest.split_once('/')?;
     (!stack.is_empty() && is_region(region)).then(|| (StackKey::new(prefix, stack, region), name))
