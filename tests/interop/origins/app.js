@@ -42,6 +42,11 @@ function stackedOn(stack) {
   dynamodb.Table.fromTableName(stack, 'Base', 'stacked-base').grantReadData(role);
 }
 
+function addsTable(stack, isLater) {
+  new sqs.Queue(stack, 'Jobs');
+  if (isLater) table(stack, 'Orders');
+}
+
 const previews = {
   1: restApi,
   2: restApi,
@@ -54,6 +59,12 @@ const previews = {
   9: stackedOn,
   10: (stack) => [table(stack, 'Rescued', { tableName: 'rescued' }), table(stack, 'Other')],
   11: restApi,
+  12: (stack) => [table(stack, 'Orders', { encryptionKey: new kms.Key(stack, 'Key') }), new s3.Bucket(stack, 'Uploads', { bucketName: 'destroyed-uploads' }), restApi(stack)],
+  13: (stack) => [table(stack, 'Orders'), new logs.LogGroup(stack, 'Logs')],
+  14: (stack) => table(stack, 'Orders', { tableName: 'handed-over' }),
+  15: addsTable,
+  16: addsTable,
+  17: (stack, isLater) => table(stack, isLater ? 'Purchases' : 'Orders', isLater ? {} : { tableName: 'saved' }),
 };
 
 for (const assembly of ['first', 'later']) {

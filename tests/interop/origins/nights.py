@@ -5,6 +5,8 @@ from __future__ import annotations
 import contextlib
 import io
 import json
+import signal
+import subprocess
 from pathlib import Path
 
 import boto3
@@ -23,9 +25,13 @@ from ..ordinary.team import Team
 
 ORIGINS = "origins"
 # The numbers of the pull requests, as in `app.js`.
-_API, _OPEN_API, _SHARED_LOGS, _IMPORTED, _GUARDED, _LONG, _REPLACED, _BASE, _STACKED, _RESCUED, _LATER_API = _ALL = range(1, 12)
+_API, _OPEN_API, _SHARED_LOGS, _IMPORTED, _GUARDED, _LONG, _REPLACED, _BASE, _STACKED, _RESCUED, _LATER_API = range(1, 12)
+_DESTROYED, _SECOND_LIFE, _HANDED_OVER, _CANCELLED, _KILLED, _SAVED = range(12, 18)
+_ALL = range(1, 18)
 _OPEN = (_OPEN_API, _STACKED, _LATER_API)
 _PUSHES = 25
+_TO_NEXT_SIGNAL = 3
+_NOTICE_IN_MILLISECONDS = 7 * 86_400_000
 
 
 def play_origins(cdkd: Cdkd) -> str:
@@ -42,10 +48,12 @@ def play_origins(cdkd: Cdkd) -> str:
         with new_team(app, folder / "jobs", "Own", delete_data="false", delete_everything="true") as repository:
             story = _Story(team, repository, Mailbox(emulator, topic), folder)
             story.deploy_and_change()
+            story.end_with_cdkd()
+            story.cut_deployments_off()
             story.merge()
             story.end_the_needs()
             story.take_the_ways_out()
-    return f"of {len(_ALL)} previews, only imported, rescued and protected data has stayed, and has sent one mail each"
+    return f"of {len(_ALL)} previews, only saved, imported, rescued and protected data has stayed, and none has sent a second mail"
 
 
 class _Story:
@@ -74,33 +82,70 @@ class _Story:
         for _ in range(_PUSHES - 2):
             self._cdkd("first", "deploy", _stack(_LONG))
         self._client("logs").create_log_group(logGroupName="/aws/lambda/long-handler")
-        self._cdkd("later", "deploy", _stack(_LONG), _stack(_REPLACED), "--force-stateful-recreation")
+        self._cdkd("later", "deploy", _stack(_LONG), _stack(_REPLACED), _stack(_SAVED), "--force-stateful-recreation")
         self._cdkd("first", "orphan", f"{_stack(_RESCUED)}/Rescued")
 
+    def end_with_cdkd(self) -> None:
+        self._team.cdkd(self._team.account.variables, "state", "destroy", _stack(_DESTROYED), _stack(_HANDED_OVER), "--yes")
+        self._cdkd("first", "destroy", _stack(_SECOND_LIFE))
+        self._cdkd("first", "deploy", _stack(_SECOND_LIFE))
+        self._team.cdkd(self._team.account.variables, "state", "orphan", _stack(_HANDED_OVER), "--yes")
+        listed = self._team.paste(f"ebb leftovers {_stack(_DESTROYED)} --json").out
+        require("destroyed-uploads" in listed and "AWS::KMS::Key" in listed, "what cdkd has retained must be listed", listed)
+
+    def cut_deployments_off(self) -> None:
+        """GitHub cancels a job with SIGINT and SIGTERM, and a runner that dies sends neither."""
+        for number, signals in [(_CANCELLED, [signal.SIGINT, signal.SIGTERM]), (_KILLED, [signal.SIGKILL])]:
+            command = [*self._team.cdkd.command, "deploy", _stack(number), "--yes", "--app", str(self._folder / "later")]
+            with self._team.app.emulator.hold(service="dynamodb", action="DescribeTable", match=_stack(number)) as wait:
+                process = subprocess.Popen(command, cwd=self._team.cdkd.folder, env=self._team.account.variables, stdin=subprocess.DEVNULL,
+                                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                wait.wait()
+                for one in [*signals, signal.SIGKILL]:
+                    process.send_signal(one)
+                    with contextlib.suppress(subprocess.TimeoutExpired):
+                        process.wait(_TO_NEXT_SIGNAL)
+            if self._team.app.lock(_stack(number)):
+                self._team.paste(f"ebb unlock {_stack(number)} --yes")
+
     def merge(self) -> None:
-        merged = [number for number in _ALL if number not in _OPEN]
-        for number in merged:
-            self._repository.pull(number, closed_days_ago=0, is_merged=True, opened_days_ago=1)
-            self._job("pull_request", number, calls_for={number} & {_IMPORTED, _GUARDED, _RESCUED})
+        self._team.paste(f"ebb save {_stack(_SAVED)} saved")
+        for number in _ALL:
+            if number not in _OPEN:
+                self._repository.pull(number, closed_days_ago=0, is_merged=True, opened_days_ago=1)
+            # These two were closed before Ebb came, so a night finds them.
+            if number not in (*_OPEN, _DESTROYED, _HANDED_OVER):
+                self._job("pull_request", number, calls_for={number} & {_IMPORTED, _GUARDED, _RESCUED, _SECOND_LIFE})
+        self._job("schedule", calls_for={_DESTROYED, _HANDED_OVER})
         self._job("schedule")
-        self._require_data({"legacy", "legacy-inbox", "protected-by-hand", "shared-by-hand", "stacked-base", "rescued"})
+        self._client("s3").head_bucket(Bucket="destroyed-uploads")
+        require(self._roles(_API), "the log role that is in force must stay", self._team.existing())
+        role = self._client("iam").get_role(RoleName=self._roles(_DESTROYED)[0])["Role"]["Arn"]
+        self._client("apigateway").update_account(patchOperations=[{"op": "replace", "path": "/cloudwatchRoleArn", "value": role}])
+        self._let_the_notices_end()
+        self._job("schedule")
+        self._require_data({"legacy", "legacy-inbox", "protected-by-hand", "shared-by-hand", "stacked-base", "rescued", "handed-over"})
         require(self._network(), "the imported database must have its network", self._team.existing())
         policy = self._client("s3").get_bucket_policy(Bucket="shared-by-hand")["Policy"]
         require("111111111111" in policy, "the shared bucket must have its policy", policy)
-        require(self._roles(_API), "the log role that is in force must stay", self._team.existing())
+        require(self._roles(_DESTROYED), "a log role that cdkd has retained must stay while it is in force", self._team.existing())
 
     def end_the_needs(self) -> None:
         self._cdkd("first", "deploy", _stack(_LATER_API))
         self._repository.pull(_STACKED, closed_days_ago=0, is_merged=True, opened_days_ago=1)
         self._job("pull_request", _STACKED)
-        self._team.paste("ebb sweep 'Own-pr-*' --only-leftovers --delete-data --delete-retained --exclude 'Own-pr-8-*' --exclude 'Own-pr-1-*' --yes")
         self._job("schedule")
-        self._require_data({"legacy", "legacy-inbox", "protected-by-hand", "shared-by-hand", "rescued"})
-        require(self._roles(_API) == [], "a log role that the setting no longer names must go", self._roles(_API))
+        # The guide's `tidy`, without its wait.
+        self._team.paste("ebb sweep 'Own-pr-*' --only-leftovers --delete-data --delete-retained --yes")
+        self._require_mails("tidy", 0, "")
+        self._require_data({"legacy", "legacy-inbox", "protected-by-hand", "shared-by-hand", "rescued", "handed-over"})
+        roles = self._roles(_API) + self._roles(_DESTROYED)
+        require(roles == [], "a log role that the setting no longer names must go", roles)
 
     def take_the_ways_out(self) -> None:
-        self._team.paste(f"ebb leftovers delete {_stack(_IMPORTED)} --delete-data --delete-retained --confirm-resource Legacy --confirm-resource Inbox "
-                         "--skip-final-snapshot --yes")
+        self._team.paste(f"ebb leftovers delete {_stack(_IMPORTED)} --delete-data --delete-retained --confirm-resource Legacy "
+                         "--confirm-resource Inbox --skip-final-snapshot --yes")
+        self._team.paste(f"ebb leftovers delete {_stack(_HANDED_OVER)} --delete-data --delete-retained --confirm-resource Orders --yes")
         self._client("dynamodb").delete_table(TableName="rescued")
         self._client("s3").delete_bucket_policy(Bucket="shared-by-hand")
         self._job("schedule", remove_protection="true")
@@ -111,16 +156,28 @@ class _Story:
         self._team.cdkd(self._team.account.variables, *arguments, "--yes", "--app", str(self._folder / assembly))
 
     def _job(self, event: str, number: int | None = None, calls_for: frozenset[int] | set[int] = frozenset(), **inputs: str) -> None:
-        """The job must succeed, and only the previews `calls_for` may send a mail that asks for a person."""
+        """The job must succeed, and only the previews `calls_for` may cause a mail that is no routine."""
         self._team.app.wait_for_mails()
         self._mailbox.take_all()
         # `run` prints the job's log, which would bury the results.
         with contextlib.redirect_stdout(io.StringIO()):
             job = self._repository.run(event, number, previews="Own-pr-{number}-*", **inputs)
-        self._team.app.wait_for_mails()
         require(job.code == 0, f"the job for {number or 'all previews'} has failed", job.log)
+        self._require_mails(f"the job for {number or 'all previews'}", len(calls_for), job.log)
+
+    def _require_mails(self, sender: str, expected: int, log: str) -> None:
+        self._team.app.wait_for_mails()
         calls = [subject for subject, kind in self._mailbox.take_kinds() if kind != "routine"]
-        require(len(calls) == len(calls_for), f"the job for {number or 'all previews'} has sent the mails {calls}", job.log)
+        require(len(calls) == expected, f"{sender} has sent the mails {calls}", log)
+
+    def _let_the_notices_end(self) -> None:
+        for number in (_DESTROYED, _SECOND_LIFE):
+            key = f"ebb/leftovers/cdkd/{_stack(number)}/{REGION}.json"
+            stored = json.loads(self._team.app.read(key) or "{}")
+            for entry in stored["entries"]:
+                if "announcedAt" in entry:
+                    entry["announcedAt"] -= _NOTICE_IN_MILLISECONDS
+            self._team.app.put(key, stored)
 
     def _require_data(self, expected: set[str]) -> None:
         account = self._team.account
@@ -129,7 +186,8 @@ class _Story:
         found |= {database["DBInstanceIdentifier"] for database in self._client("rds").describe_db_instances()["DBInstances"]}
         found |= {url.rpartition("/")[2] for url in self._client("sqs").list_queues(QueueNamePrefix="legacy").get("QueueUrls", [])}
         found |= {one.id for one in self._team.existing() if one.type in ("AWS::KMS::Key", "AWS::Logs::LogGroup")}
-        require(found == expected | {"/team/all"}, f"only {sorted(expected)} and the shared log group may be left", sorted(found))
+        require(found == expected | {"saved", "/team/all"}, f"only {sorted(expected)}, the saved table and the shared logs may be left",
+                sorted(found))
 
     def _network(self) -> list[str]:
         groups = [group["DBSubnetGroupName"] for group in self._client("rds").describe_db_subnet_groups()["DBSubnetGroups"]]
