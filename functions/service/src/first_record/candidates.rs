@@ -15,10 +15,10 @@ use ebb_model::cdkd::identity::identities;
 use ebb_model::cdkd::state::Journal;
 use ebb_model::id::nesting;
 use ebb_model::{Caution, Instant, Result, StateDoc, root_of};
-use ebb_store::cdkd::stack_history::{Events, Versions, sent_creates};
+use ebb_store::cdkd::stack_history::life::Sources;
+use ebb_store::cdkd::stack_history::{Events, Versions};
 use ebb_store::leftovers::still_left::recorded_among;
 use ebb_store::record::reconcile::Files;
-use ebb_store::try_at_once;
 
 use super::origin::{self, Proofs};
 use crate::deps::PlannerDeps;
@@ -74,22 +74,11 @@ pub(super) async fn find(
     let mut states = run_scope::states(files);
     states.extend(surveyed.inside.iter().map(|(stack, state)| (stack.as_str(), state)));
     let mut history = History::new(&states, &events.runs, Some(log_groups_of));
-    let keys = Vec::from_iter(states.keys().map(|stack| at.run.key().sibling(stack)));
-    let ledgers = try_at_once(Vec::from_iter(keys.iter().map(|key| sent_creates(at.bucket, key))));
-    let (gaps_in_versions, ledgers) = tokio::try_join!(versions.add_to(&mut history, at.bucket), ledgers)?;
-    let mut gaps = [events.gaps.0.clone(), gaps_in_versions.0].concat();
+    let sources = Sources { key: &at.run.key(), states: &states, journals: &surveyed.journals, versions: &mut versions };
+    let mut gaps = [events.gaps.0.clone(), sources.add_to(&mut history, at.bucket).await?].concat();
     if let Some(before_move) = Box::pin(detached::events_before_move(at, files, events)).await? {
         history.add_creates_before_move(&states, &before_move.runs);
         gaps.extend(before_move.gaps.0);
-    }
-    for (stack, journal) in &surveyed.journals {
-        history.add_journal(stack, journal);
-    }
-    for (stack, state) in &states {
-        history.add_orphans(stack, state);
-    }
-    for ((stack, state), creates) in states.iter().zip(&ledgers) {
-        history.add_ledger(stack, state, creates);
     }
     if !gaps.is_empty() {
         history.note_gap();

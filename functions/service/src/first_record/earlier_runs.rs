@@ -2,9 +2,8 @@
 //! planner reads it while it reads those.
 
 use ebb_engine::RunRecord;
-use ebb_model::cdkd::history::StateNow;
-use ebb_model::{Bucket, Result, Run, Scope, root_of};
-use ebb_store::cdkd::stack_history::{Events, Versions};
+use ebb_model::{Bucket, Result, Run, Scope};
+use ebb_store::cdkd::stack_history::{Events, Versions, life};
 
 use crate::first_record::foresee::read_plan;
 use crate::first_record::last_failure::FailedRuns;
@@ -49,17 +48,7 @@ impl Life {
         if run.scope() == Scope::Leftovers {
             return Ok(Life::default());
         }
-        let key = run.key();
-        let (mut events, mut versions) =
-            tokio::try_join!(Events::read(bucket, &key, StateNow::MayExist), Versions::list(bucket, &key))?;
-        // A nested stack has only the events of its own teardowns. Those of its deployments are with its outermost stack.
-        if root_of(&run.stack) != run.stack {
-            let outermost = Events::read(bucket, &key.sibling(root_of(&run.stack)), StateNow::MayExist).await?;
-            events.runs.splice(0..0, outermost.runs);
-            events.first_run_at = outermost.first_run_at;
-            events.gaps.0.extend(outermost.gaps.0);
-        }
-        versions.forget_earlier_lives(&run.stack, &mut events.runs);
+        let (events, versions) = life::read(bucket, &run.key()).await?;
         let failed_runs = FailedRuns::read(bucket, run, &events.index).await;
         Ok(Life { events, versions, failed_runs })
     }

@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use ebb_engine::migrate;
 use ebb_engine::orphans::is_settled_in_run;
 use ebb_engine::saving::StackRecords;
-use ebb_model::cdkd::history::{History, PastRun, StateNow, Unrecorded};
+use ebb_model::cdkd::history::{History, PastRun, Unrecorded};
 use ebb_model::cdkd::state::{Journal, Schemas, size};
 use ebb_model::id::nesting;
-use ebb_model::{Bucket, Result, Run, StateDoc, root_of};
+use ebb_model::{Bucket, Result, Run, StateDoc};
 
 use super::records::readable_journal;
-use crate::cdkd::stack_history::{Events, Versions, sent_creates};
+use crate::cdkd::stack_history::life::{self, Sources};
 use crate::cdkd::state_file;
 use crate::cdkd::state_file::tree::is_invalid_state;
 use crate::lock;
@@ -63,30 +63,12 @@ async fn read_states(bucket: &dyn Bucket, run: &Run) -> Result<Option<Vec<Deploy
 /// Returns what the history of the stack's present life names and the `deployed` states do not, and why there may be more.
 async fn read_candidates(bucket: &dyn Bucket, run: &Run, deployed: &[Deployed]) -> Result<(Vec<Unrecorded>, Option<String>)> {
     let key = run.key();
-    let (mut events, mut versions) =
-        tokio::try_join!(Events::read(bucket, &key, StateNow::MayExist), Versions::list(bucket, &key))?;
-    // cdkd writes the events of a nested stack into the files of the outermost one.
-    if nesting::is_nested(&run.stack) {
-        let outermost = Events::read(bucket, &key.sibling(root_of(&run.stack)), StateNow::MayExist).await?;
-        events.runs.splice(0..0, outermost.runs);
-        events.gaps.0.extend(outermost.gaps.0);
-    }
-    versions.forget_earlier_lives(&run.stack, &mut events.runs);
-
+    let (events, mut versions) = life::read(bucket, &key).await?;
     let states = BTreeMap::from_iter(deployed.iter().map(|one| (one.stack.as_str(), &one.state)));
+    let journals = BTreeMap::from_iter(deployed.iter().filter_map(|one| Some((one.stack.clone(), one.journal.clone()?))));
     let mut history = History::new(&states, &events.runs, None);
-    let gaps = [events.gaps.0, versions.add_to(&mut history, bucket).await?.0].concat();
-    for one in deployed {
-        if let Some(journal) = &one.journal {
-            history.add_journal(&one.stack, journal);
-        }
-    }
-    for one in deployed {
-        history.add_orphans(&one.stack, &one.state);
-    }
-    for one in deployed {
-        history.add_ledger(&one.stack, &one.state, &sent_creates(bucket, &key.sibling(&one.stack)).await?);
-    }
+    let sources = Sources { key: &key, states: &states, journals: &journals, versions: &mut versions };
+    let gaps = [events.gaps.0, sources.add_to(&mut history, bucket).await?].concat();
     if !gaps.is_empty() {
         history.note_gap();
     }

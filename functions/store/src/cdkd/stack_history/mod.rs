@@ -9,6 +9,7 @@
 mod earlier_uses;
 mod events;
 mod first_records;
+pub mod life;
 mod pushes;
 mod versions;
 
