@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_catalog::parts::is_item_of_pool;
 use ebb_engine::Node;
 use ebb_engine::graph::Reasons;
 pub use ebb_engine::marks::Spared;
@@ -13,7 +14,10 @@ use ebb_engine::marks::{FoundMark, MarkedLogs, choices};
 use ebb_engine::needs::emptied_elsewhere;
 use ebb_engine::stored::mark::Holder;
 use ebb_model::cdkd::keys::retained_mark;
+use ebb_model::cdkd::state::bare_row;
+use ebb_model::id::nesting;
 use ebb_model::{Bucket, BucketErrorKind, Result, Run};
+use serde_json::Value;
 
 use crate::cdkd::stacks::PAGE;
 use crate::{marks, try_at_once};
@@ -110,12 +114,22 @@ impl ListedMarks {
     }
 }
 
-/// Says whether someone has saved this data since the run began. For a custom resource, that is the data which its handler
-/// empties.
+/// Says whether someone has saved this data since the run began, or the user pool or a nested stack that it is in. For a custom
+/// resource, that is the data which its handler empties.
 pub async fn is_saved_meanwhile(bucket: &dyn Bucket, run: &Run, node: &Node) -> Result<bool> {
     let mut paths = if node.row.is_data_for_choices() { MarkPaths::in_run(run).all_for(node) } else { Vec::new() };
     for emptied in emptied_elsewhere(std::slice::from_ref(node), &run.region) {
         paths.extend(MarkPaths::in_run(run).all_for(&emptied.store));
+    }
+    if is_item_of_pool(&node.row.resource_type)
+        && let Some(pool) = node.row.properties.get("UserPoolId").and_then(Value::as_str)
+    {
+        paths.extend(MarkPaths::in_run(run).all_for(&Node::new(&node.stack, bare_row("", "AWS::Cognito::UserPool", pool))));
+    }
+    let mut stack = node.stack.as_str();
+    while let Some((parent, logical_id)) = nesting::split_nested(stack).filter(|_| !paths.is_empty()) {
+        paths.push(MarkPaths::in_run(run).by_id(&format!("{parent}/{logical_id}")));
+        stack = parent;
     }
     let holders = try_at_once(Vec::from_iter(paths.iter().map(|path| marks::holders(bucket, path)))).await?;
     Ok(holders.concat().iter().any(|holder| holder.is_saved_during(run)))

@@ -6,6 +6,7 @@ use ebb_engine::marks::paths::MarkPaths;
 use ebb_engine::previews::records;
 use ebb_engine::stored::mark::Holder;
 use ebb_engine::{Node, TaskOutcome};
+use ebb_model::cdkd::state::bare_row;
 use ebb_model::provider::progress::Protection;
 use ebb_model::request::ForPullRequest;
 use ebb_model::{Code, Layout, Progress, Run, StateDoc, run_id};
@@ -44,6 +45,24 @@ async fn a_bucket_that_is_saved_during_the_run_is_neither_emptied_nor_deleted() 
             };
             assert_eq!((result.outcome, result.reason, fixture.call_count()), expected, "{resource}");
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_user_of_a_pool_that_is_saved_during_the_run_stays() {
+    for (saved, is_stopped) in [("us-west-2_Shop", true), ("us-west-2_Other", false)] {
+        let mut fixture = fixture();
+        let user =
+            row("AWS::Cognito::UserPoolUser", "us-west-2_Shop|ana", json!({"UserPoolId": "us-west-2_Shop", "Username": "ana"}));
+        fixture.request.task.resource_type = "AWS::Cognito::UserPoolUser".to_owned();
+        fixture.state("Orders", json!({"Queue": user}));
+        fixture.will_return(Ok(Progress::DELETED));
+        let run = fixture.request.run.clone();
+        let saving = Run { run_id: run_id("saving", run.timestamp + Duration::from_secs(1)), ..run };
+        let pool = Node::new("Orders", bare_row("Users", "AWS::Cognito::UserPool", saved));
+        let (path, holder) = (MarkPaths::in_run(&saving).resource(&pool), Holder::request(&saving, &pool));
+        marks::add(&fixture.store.memory, &*fixture.deps.services.clock, &path, &[holder]).await.unwrap();
+        assert_eq!(fixture.delete().await.reason, is_stopped.then(|| Code::RetainedByRequest.into()));
     }
 }
 
