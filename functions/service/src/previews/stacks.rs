@@ -1,5 +1,7 @@
 //! Adds to the list of stacks what the workflows have reported about their pull requests.
 
+use std::collections::BTreeMap;
+
 use ebb_api::list::{ListedStack, Next};
 use ebb_api::previews::PullRequestOfStack;
 use ebb_engine::previews::closed::sweep_name;
@@ -10,16 +12,20 @@ use ebb_model::{Instant, StackRef};
 /// night deletes the stack, or sees it in use and so puts the date off.
 pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now: Instant) {
     let by_stack = ByStack::new(all);
+    let keeps =
+        BTreeMap::from_iter(stacks.iter().filter(|stack| stack.is_kept()).map(|stack| (name_of(stack), stack.kept_until())));
     for stack in stacks {
-        let found = by_stack.about(&StackRef { stack: stack.stack.clone(), region: stack.region.clone() });
+        let found = by_stack.about(&name_of(stack));
         // An open pull request spares the stack from the close in another repository.
         let Some((records, record)) = found.into_iter().max_by_key(|(_, record)| (record.is_in_use(), record.seen_at)) else {
             continue;
         };
-        let attention = if stack.is_kept() { None } else { record.attention_at(now) };
-        let due_at = record.grace_until.max(stack.kept_until()).unwrap_or(Instant::EPOCH);
+        // The keep of one stack holds its whole preview.
+        let kept_until = Vec::from_iter(keeps.iter().filter(|(kept, _)| record.covers(kept)).map(|(_, until)| *until));
+        let attention = if kept_until.is_empty() { record.attention_at(now) } else { None };
+        let due_at = kept_until.iter().copied().fold(record.grace_until, Option::max).unwrap_or(Instant::EPOCH);
         let night = records.night_after(&record.scope, if record.is_in_use() { now } else { due_at }, now);
-        let is_held = stack.is_protected() || stack.is_kept() && stack.kept_until().is_none();
+        let is_held = stack.is_protected() || kept_until.contains(&None);
         let goes_at = if record.is_in_use() || record.attention_at(now).is_some() || is_held { None } else { night };
         // The sweep of the command is running now. It starts no stack whose pull request is in use again.
         let own_sweeps = [sweep_name(None), sweep_name(Some(record.number))];
@@ -49,11 +55,32 @@ pub(crate) fn add_pull_requests(stacks: &mut [ListedStack], all: &[Records], now
     }
 }
 
+fn name_of(stack: &ListedStack) -> StackRef {
+    StackRef { stack: stack.stack.clone(), region: stack.region.clone() }
+}
+
 #[cfg(test)]
 mod tests {
+    use ebb_api::list::Standing;
+    use ebb_engine::keeps::Kept;
+    use ebb_model::time::days;
     use serde_json::{from_value, json};
 
     use super::*;
+
+    #[test]
+    fn the_keep_of_one_stack_puts_off_the_date_of_its_whole_preview() {
+        let (now, until) = (Instant::from_secs(1000), Instant::from_secs(1000) + days(5));
+        let names = ["Shop-pr-42-Api", "Shop-pr-42-Data"].map(|stack| json!({"stack": stack, "region": "us-east-1"}));
+        let record = json!({"scope": "a", "number": 42, "stacks": names, "state": {"is": "merged", "at": 1}, "isLabelled": false, "seenAt": now});
+        let records =
+            json!({"version": 1, "repository": {"id": 1, "name": "acme/shop"}, "nights": {"a": now}, "previews": [record]});
+        let mut stacks = names
+            .map(|name| from_value::<ListedStack>(json!({"stack": name["stack"], "region": "us-east-1", "status": []})).unwrap());
+        stacks[0].status.push(Standing::Kept { kept: Some(Kept::new(until, "ana", "", now)), object: None });
+        add_pull_requests(&mut stacks, &[from_value(records).unwrap()], now);
+        assert_eq!(stacks.map(|stack| stack.pull_request.unwrap().goes_at), [Some(until); 2]);
+    }
 
     #[test]
     fn only_the_sweep_of_the_command_is_known_to_spare_a_reopened_preview() {
