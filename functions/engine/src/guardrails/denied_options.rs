@@ -3,7 +3,7 @@
 use ebb_model::cause::refusal::Choice;
 use ebb_model::{Options, Refusal, RequestOption, Result};
 
-use super::{Guardrails, names, refused};
+use super::{Guardrails, refused};
 
 const CONFIRM_RESOURCES: &str = RequestOption::ConfirmResources.field();
 pub(super) const DELETE_RETAINED: &str = RequestOption::DeleteRetained.field();
@@ -27,7 +27,7 @@ impl Guardrails {
     /// The fields that no request for the stack may set, so that no advice names them.
     pub fn forbidden_options(&self, stack: &str) -> Vec<String> {
         // A request with `deleteRetained` needs `deleteData`.
-        let spares_retained = !names(&self.delete_retained, stack) || self.denies_option(RequestOption::DeleteData.field());
+        let spares_retained = !self.allows_deleting_retained(stack) || self.denies_option(RequestOption::DeleteData.field());
         let is_forbidden = |name: &&&str| self.denies_option(name) || (**name == DELETE_RETAINED && spares_retained);
         DENIABLE.iter().filter(is_forbidden).map(|name| (*name).to_owned()).collect()
     }

@@ -442,6 +442,7 @@ mod tests {
             guardrails.check_stack(stack).unwrap();
             guardrails.check_options(stack, &retained).unwrap();
             assert_eq!(guardrails.forbids_deleting_retained(stack), None);
+            assert_eq!(guardrails.forbidden_options(stack), [""; 0]);
         }
         for stack in ["Shop-pr-main-Api", "Shop-pr-042-Api", "Shop-pr-42", "shop-pr-42-Api", "Prod~Shop-pr-42-Api"] {
             names_its_parameter(guardrails.check_stack(stack), "AllowStacks");
