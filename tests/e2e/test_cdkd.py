@@ -41,6 +41,9 @@ def test_no_text_names_the_command_that_drops_a_stack():
     command = re.compile(r"cdkd\s+(state\s+orphan|orphan(?! \w+/))")
     naming = {str(file.relative_to(ROOT)) for file in files if file.is_file() and command.search(file.read_text(errors="replace"))}
     # It is the way out only for a stack that CloudFormation has, and these files give it with --stack-region.
+    # These only say what Ebb does after someone has run it.
+    naming -= {"docs/rules/origin.md", "functions/engine/src/leftovers/retained_by_cdkd.rs", "functions/model/src/cdkd/history/destroyed.rs",
+               "tests/mutants/mutants.toml"}
     assert naming <= {
         "docs/reference/results.md", "docs/rules/data-loss.md", "docs/rules/teardowns.md", "functions/model/src/cause/refusal.rs",
         "functions/render/src/command/other_tools.rs", "tests/e2e/test_cloudformation.py", "tests/tests/ways_out/cloudformation.rs",

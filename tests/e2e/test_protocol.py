@@ -16,7 +16,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 import render
 
 # The version of a target role's rights, and their digest.
-RIGHTS = ("2", "c268f937e39093ec")
+RIGHTS = ("2", "96414f7c624a5e52")
 
 
 def tasks(states):

@@ -28,7 +28,7 @@ from emulator.policy_conditions import listed
 from github_api import GitHub
 from github_workflow import Job, run_as_typed
 from mails import Mailbox
-from preview_team import ago
+from preview_team import DeployedStack, ago
 from reference_preview import days_ago
 from shell import described, installed, on, refused, succeeded
 
@@ -127,7 +127,7 @@ def merged(app: App, github: GitHub, number: int, name: str, **fields: Any) -> s
     """A stack with a queue and a retained table, whose pull request is merged."""
     github.open(number, ago(10))
     github.close(number, ago(0), is_merged=True)
-    stack = seed.StackBuilder(app.emulator, name)
+    stack = DeployedStack(app.emulator, name)
     seed.queue(stack, "Jobs")
     with backdated(stack.client("dynamodb"), days_ago(2)):
         seed.table(stack, "Orders", deletionPolicy="Retain")

@@ -144,7 +144,7 @@ class _Story:
 
     def take_the_ways_out(self) -> None:
         self._team.paste(f"ebb leftovers delete {_stack(_IMPORTED)} --delete-data --delete-retained --confirm-resource Legacy "
-                         "--confirm-resource Inbox --skip-final-snapshot --yes")
+                         "--confirm-resource Inbox --confirm-resource Subnets --skip-final-snapshot --yes")
         self._team.paste(f"ebb leftovers delete {_stack(_HANDED_OVER)} --delete-data --delete-retained --confirm-resource Orders --yes")
         self._client("dynamodb").delete_table(TableName="rescued")
         self._client("s3").delete_bucket_policy(Bucket="shared-by-hand")
