@@ -241,8 +241,8 @@ mod tests {
         let expected = Scale {
             reads_one_of_1000: 24,
             reads_one_of_1000_under_3_prefixes: 29,
-            reads_sweep_of_1000_cold: 1_356,
-            reads_sweep_of_1000_warm: 367,
+            reads_sweep_of_1000_cold: 1_367,
+            reads_sweep_of_1000_warm: 378,
         };
         assert_eq!(measure().unwrap(), expected);
     }

@@ -139,15 +139,15 @@ mod tests {
         let expected = [
             ("the first plan, which writes the indexes", 70, 100),
             ("tidy, none due", 70, 130),
-            ("leftovers, none due", 164, 301),
-            ("leftovers STACK", 29, 29),
+            ("leftovers, none due", 257, 484),
+            ("leftovers STACK", 30, 30),
             ("tidy, all due", 182, 302),
-            ("leftovers, all due", 137, 228),
-            ("leftovers, all due, with a limit", 137, 298),
+            ("leftovers, all due", 139, 230),
+            ("leftovers, all due, with a limit", 139, 300),
             ("widget, all due", 123, 214),
-            ("leftovers dismiss STACK", 31, 31),
-            ("plan", 35, 35),
-            ("teardown", 111, 111),
+            ("leftovers dismiss STACK", 33, 33),
+            ("plan", 36, 36),
+            ("teardown", 112, 112),
         ];
         assert_eq!(counts, expected);
     }
