@@ -33,9 +33,10 @@ def test_the_doctor_follows_a_team_from_its_installation_to_its_first_night(team
     merged, still_open = team.deploy("1-Api"), team.deploy("2-Api")
     team.pull(1, closed_days_ago=0, is_merged=True)
     team.pull(2)
-    blog, shop, workflow, role, mails, alarms = findings(team, "previews", "workflow", "GitHub role", "mails", "alarms")
+    blog, shop, workflow, uncovered, role, mails, alarms = findings(team, "previews", "workflow", "GitHub role", "mails", "alarms")
     assert (blog[0], shop) == ("warning", ("ok", "Shop-pr-{number}-* fits 2 stacks")) and blog[1].startswith("Blog-pr-{number} fits no")
     assert workflow[0] == "warning" and workflow[1].startswith("no night")
+    assert uncovered[0] == "warning" and "Shop-pr-1-Api, Shop-pr-2-Api." in uncovered[1]
     assert role[0] == "failed" and f"aws iam create-open-id-connect-provider --url {PROVIDER}" in role[1]
     assert [(status, "Confirm the 1 subscription" in message) for status, message in (mails, alarms)] == [("warning", True)] * 2
 

@@ -91,9 +91,6 @@ def start(binary):
             "EBB_ALLOW_STACKS": "*",
             # Only the console needs these.
             "EBB_ENDPOINT": "arn:aws:lambda:us-east-1:123456789012:function:ebb-console",
-            "EBB_TEARDOWN_MACHINE": "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-teardown",
-            "EBB_SWEEP_MACHINE": "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep",
-            "EBB_LOCK_KEEPER": "ebb-lock-keeper",
         }
         environment |= {"SSL_CERT_FILE": bundle for bundle in BUNDLES if Path(bundle).exists()}
         began = time.perf_counter()

@@ -68,7 +68,9 @@ fn mismatch(command: &str, installation: &str, is_command_newer: bool) -> String
     let fix = if is_command_newer {
         format!("Update the installation with `infra/deploy` of {command}, or use the command of its version")
     } else {
-        format!("Install the command of {installation}, and pin the GitHub Action to that version")
+        format!(
+            "Install the command of {installation}, as docs/upgrading.md says. For a job, `infra/configure` prints a workflow that gets it"
+        )
     };
     format!(
         "this command is Ebb {command}, and the installation is Ebb {installation}. Their protocol numbers differ, so the \

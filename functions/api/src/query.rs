@@ -4,6 +4,7 @@ use ebb_engine::stored::list::Entry;
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::summary::{StackReport, WarningGroup};
 use ebb_model::json::is_default;
+use ebb_model::pull_request::OwnedPatterns;
 use ebb_model::request::{check_location, check_stack, check_target};
 use ebb_model::{Instant, Request, Result, RunError, StackRef, Target};
 use serde::{Deserialize, Serialize};
@@ -160,10 +161,8 @@ pub struct Installation {
     pub paused: bool,
     /// The patterns of `AllowStacks`.
     pub allowed_stacks: Vec<String>,
-    /// The patterns of `Previews`.
-    pub previews: Vec<String>,
-    /// The parameter `Repository` as `owner/name`, without its branch.
-    pub repository: Option<String>,
+    /// `Previews` with its `Repository`, and then `OtherRepositories`.
+    pub previews: Vec<OwnedPatterns>,
     /// The patterns of `AllowedTargetRoles`.
     pub target_roles: Vec<String>,
     pub has_result_topic: bool,

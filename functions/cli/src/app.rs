@@ -17,6 +17,7 @@ use tokio::sync::OnceCell;
 use crate::args::{Global, Home, OneStack};
 use crate::aws::{self, Caller};
 use crate::error::{Error, Result};
+use crate::served;
 
 /// The folder of a release has no `make`.
 pub(crate) const INSTALLER: &str = "`infra/deploy` of a release or a checkout";
@@ -150,7 +151,8 @@ impl App {
     }
 
     pub(crate) fn home(&self) -> Home<'_> {
-        Home { partition: &self.installation.partition, account: Some(&self.installation.account) }
+        let Installation { partition, account, target_roles, .. } = &self.installation;
+        Home { partition, account: Some(account), target_roles }
     }
 
     /// Returns the account of the place's role, or the installation's own if it has no role.
@@ -216,7 +218,12 @@ impl App {
             let why = crash["errorMessage"].as_str().unwrap_or("it gave no reason");
             return Err(Error::new(format!("the function {function} failed ({why}): read its log, /aws/lambda/{function}")));
         }
-        read_reply(serde_json::from_slice(body).unwrap_or_default(), &function)
+        let reply: Value = serde_json::from_slice(body).unwrap_or_default();
+        let has_this_protocol = reply["protocol"] == protocol::PROTOCOL;
+        match read_reply(reply, &function) {
+            Err(refusal) if !has_this_protocol => Err(Box::pin(served::with_way_to_get(refusal, self)).await),
+            answer => answer,
+        }
     }
 
     /// Finds the one stack that the arguments name. Fails if there is none, or if it is in several regions.

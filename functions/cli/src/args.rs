@@ -4,6 +4,7 @@ use clap::{Arg, ArgAction};
 use ebb_api::query::Place;
 use ebb_model::id::nesting;
 use ebb_model::request::DEFAULT_ROLE;
+use ebb_model::text::glob;
 use ebb_model::{Target, is_account, is_region};
 pub(crate) use ebb_render::command::DEFAULT_APP;
 
@@ -43,7 +44,7 @@ pub(crate) struct PlaceFlags {
     /// The account of the stack. Ebb's own is the default, and needs no role
     #[arg(long, value_name = "ID", value_parser = account, action = ArgAction::Set, conflicts_with = "role_arn", help_heading = WHERE)]
     account: Vec<String>,
-    /// The name of the role through which Ebb reaches another --account [default: ebb-target]
+    /// The name of the role through which Ebb reaches another --account [default: ebb-target, or the only one that Ebb may use there]
     #[arg(long, value_name = "NAME", requires = "account", help_heading = WHERE)]
     pub(crate) role_name: Option<String>,
     /// The role through which Ebb reaches another account, in place of --account
@@ -74,6 +75,24 @@ pub(crate) struct Home<'a> {
     pub(crate) partition: &'a str,
     /// The account that needs no role. `None` for a request by event, which always needs one.
     pub(crate) account: Option<&'a str>,
+    /// The parameter `AllowedTargetRoles`, if it is known.
+    pub(crate) target_roles: &'a [String],
+}
+
+impl Home<'_> {
+    /// Returns the role through which Ebb reaches an account for which no one has named a role: the usual one, unless
+    /// `AllowedTargetRoles` only has one with another name there.
+    fn role_in(&self, account: &str) -> String {
+        let begin = format!("arn:{}:iam::{account}:role/", self.partition);
+        let usual = format!("{begin}{DEFAULT_ROLE}");
+        let allows_usual = glob::exact(self.target_roles).is_ok_and(|allowed| allowed.is_match(&usual));
+        let named =
+            Vec::from_iter(self.target_roles.iter().filter(|role| role.starts_with(&begin) && !role.contains(['*', '?'])));
+        match named[..] {
+            [only] if !allows_usual => only.clone(),
+            _ => usual,
+        }
+    }
 }
 
 impl PlaceFlags {
@@ -90,8 +109,11 @@ impl PlaceFlags {
         let mut place = self.without_account();
         place.check()?;
         if home.account != Some(account) {
-            let name = self.role_name.as_deref().unwrap_or(DEFAULT_ROLE);
-            place.target = Some(self.target(&format!("arn:{}:iam::{account}:role/{name}", home.partition)));
+            let role = match &self.role_name {
+                Some(name) => format!("arn:{}:iam::{account}:role/{name}", home.partition),
+                None => home.role_in(account),
+            };
+            place.target = Some(self.target(&role));
             let wrong = |error: Error| Error::invalid(format!("{error}: check --role-name and --external-id"));
             place.check().map_err(|error| wrong(error.into()))?;
         }
@@ -162,7 +184,21 @@ mod tests {
 
     fn role(account: &str, home: Option<&str>) -> Option<String> {
         let flags = PlaceFlags { account: vec![account.to_owned()], ..PlaceFlags::default() };
-        flags.place(Home { partition: "aws-cn", account: home }).unwrap().target.map(|target| target.role_arn)
+        flags.place(Home { partition: "aws-cn", account: home, target_roles: &[] }).unwrap().target.map(|target| target.role_arn)
+    }
+
+    #[test]
+    fn an_account_is_reached_by_its_only_allowed_role_unless_the_usual_one_is_allowed() {
+        let role = |account: &str, name: &str| format!("arn:aws:iam::{account}:role/{name}");
+        let other = "210987654321";
+        for (allowed, expected) in [
+            (vec![role(other, "previews"), role("111111111111", "more")], "previews"),
+            (vec![role(other, "previews"), role("*", DEFAULT_ROLE)], DEFAULT_ROLE),
+            (vec![role(other, "previews"), role(other, "more")], DEFAULT_ROLE),
+            (vec![role(other, "team-*")], DEFAULT_ROLE),
+        ] {
+            assert_eq!(Home { partition: "aws", account: None, target_roles: &allowed }.role_in(other), role(other, expected));
+        }
     }
 
     #[test]

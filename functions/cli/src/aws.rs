@@ -19,6 +19,7 @@ use ebb_model::{Arn, RunResult};
 
 use crate::args::Global;
 use crate::error::{Error, Result};
+use crate::github_job;
 
 /// A credential process may wait for a person to touch a key or to type a code.
 const SIGN_IN: Duration = Duration::from_secs(120);
@@ -118,6 +119,9 @@ where
             Error::new(format!("no AWS credentials were found: {SIGN_IN_AGAIN}"))
         }
         (Some(_), _) => Error::new(format!("your AWS credentials cannot be loaded ({last}): {SIGN_IN_AGAIN}")),
+        (_, Some(code)) if code.starts_with("ExpiredToken") && github_job::is_running() => Error::new(
+            "the job's session in AWS has ended: raise role-duration-seconds in the workflow, and the role's longest session",
+        ),
         (_, Some(code)) if is_of_credentials(code) => {
             Error::new(format!("AWS refuses your credentials ({code}): {SIGN_IN_AGAIN}"))
         }

@@ -25,7 +25,12 @@ const VERBS: [&[&str]; 10] = [
 ];
 
 /// Flags of other tools for which Ebb has a command: the command, the flag, and the way.
-const FLAGS: [(&str, &str, &str); 3] = [
+const FLAGS: [(&str, &str, &str); 4] = [
+    (
+        "destroy",
+        "delete-everything",
+        "it is for previews. Write --delete-data --delete-retained --delete-logs --remove-protection",
+    ),
     ("destroy", "dry-run", "`ebb plan` shows what it would delete"),
     ("destroy", "all", "name the stacks, or choose them with `ebb sweep`"),
     ("plan", "all", "`ebb sweep` with --dry-run plans the stacks of a pattern"),
@@ -33,7 +38,7 @@ const FLAGS: [(&str, &str, &str); 3] = [
 
 /// Prints the help, the version, or what is wrong with the arguments. clap would exit with 2, which means that a stack is left in part.
 pub(crate) fn usage(definition: &Command, error: &clap::Error) -> ExitCode {
-    let words = Vec::from_iter(std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()));
+    let words = typed_words();
     let is_json = words.iter().any(|word| word == "--json");
     if error.kind() == ErrorKind::DisplayHelp
         && words.iter().any(|word| word == "-h")
@@ -47,11 +52,20 @@ pub(crate) fn usage(definition: &Command, error: &clap::Error) -> ExitCode {
     }
     error.print().ok();
     if error.use_stderr() && is_json {
-        let text = error.to_string();
-        let message: Vec<&str> = text.split("\n\n").next().unwrap_or_default().split_whitespace().skip(1).collect();
-        Screen::new(true, false).json(&Error::invalid(message.join(" ")).json());
+        Screen::new(true, false).json(&as_error(definition, error).json());
     }
     error.use_stderr().into()
+}
+
+/// Returns what is wrong with the arguments, in one sentence.
+pub(crate) fn as_error(definition: &Command, error: &clap::Error) -> Error {
+    let text = error.to_string();
+    let words_of_clap = Vec::from_iter(text.split("\n\n").next().unwrap_or_default().split_whitespace().skip(1));
+    Error::invalid(right_way(definition, &typed_words(), error).unwrap_or_else(|| words_of_clap.join(" ")))
+}
+
+pub(crate) fn typed_words() -> Vec<String> {
+    std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect()
 }
 
 /// A command with the words that lead to it, such as `ebb schedule add`.

@@ -1,7 +1,7 @@
 //! The output of a teardown, which is also the Cause of a failed one. The finalizer writes it, and the notification reads it.
 
 use ebb_model::cause::crash::Crash;
-use ebb_model::cause::detail::DetailFields;
+use ebb_model::cause::detail::{Allowing, DetailFields};
 use ebb_model::cause::refusal::{Choice, Locked, UsedBy};
 use ebb_model::cause::remedy::Policy;
 use ebb_model::cause::warning::{WarningKinds, Warnings};
@@ -59,6 +59,8 @@ pub struct RunOutput {
     pub is_keep_misnamed: bool,
     /// For `AllowStacks`: the value of that parameter that would also allow this stack.
     pub allow_stacks: Option<Box<str>>,
+    /// For a request that Ebb's parameters do not allow: the values that would.
+    pub allowing: Option<Box<Allowing>>,
     /// For `InCloudFormation`: the states that cdkd has to forget if CloudFormation has the whole stack.
     pub states_to_orphan: Option<Box<StatesToOrphan>>,
     /// What to do next.
@@ -154,7 +156,7 @@ impl RunOutput {
         let next_step = Some(error.advice());
         let rest_of_step = error.rest_of_step().map(str::to_owned);
         let RunError { run_result: result, message, gist, refusal, detail, choices } = error;
-        let DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, was_deleted: _ } = detail.into();
+        let DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, allowing, was_deleted: _ } = detail.into();
         let exit_code = result.exit_code();
         RunOutput {
             result,
@@ -166,6 +168,7 @@ impl RunOutput {
             locked,
             is_keep_misnamed,
             allow_stacks,
+            allowing,
             choices,
             next_step,
             rest_of_step,
@@ -184,10 +187,11 @@ impl RunOutput {
             locked,
             is_keep_misnamed,
             allow_stacks,
+            allowing,
             choices,
             ..
         } = self;
-        let detail = DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, was_deleted: false }.into();
+        let detail = DetailFields { used_by, locked, is_keep_misnamed, allow_stacks, allowing, was_deleted: false }.into();
         RunError { run_result, message, gist, refusal, detail, choices }
     }
 }
@@ -333,7 +337,10 @@ mod tests {
             ErrorDetail::UsedBy(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
             ErrorDetail::Locked(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
             ErrorDetail::MisnamedKeep,
-            ErrorDetail::AllowStacks("Dev*,Shop".into()),
+            ErrorDetail::NotAllowed(Box::new(Allowing {
+                parameters: [("AllowStacks".into(), "Dev*,Shop".into())].into(),
+                for_retained: None,
+            })),
         ] {
             let refusal = Refusal::LockedByOther.because("it is locked").led_by("Locked");
             let error = RunError { detail, ..refusal }.or_choose(Choice::new("To wait", "lockWait", 60));

@@ -8,6 +8,7 @@ use ebb_api::outcome::Outcome;
 use ebb_api::previews::PullRequestOfStack;
 use ebb_api::query::Leftover;
 use ebb_api::tone::Tone;
+use ebb_engine::guardrails::Protection;
 use ebb_engine::keeps::Kept;
 use ebb_engine::lock::CLOSED;
 use ebb_engine::previews::records::Attention;
@@ -107,6 +108,7 @@ fn standing_in_words(stack: &ListedStack, standing: &Standing, when: When<'_>) -
         }
         // A schedule with `removeProtection` deletes a stack with `terminationProtection`.
         Standing::Protected { .. } if stack.goes_at().is_some() => return None,
+        Standing::Protected { why } if is_lack_of_permission(why) => Statement::new(None, "is not allowed", format!("by {why}")),
         Standing::Protected { why } => Statement::new(None, "is protected", format!("by {why}")),
         Standing::NeedsCdkd { why } => Statement::new(bad, "only cdkd can delete it", why),
         Standing::DeletedInPart => {
@@ -290,4 +292,9 @@ fn kept_until(kept: Option<&Kept>, when: When<'_>) -> Statement {
     let who = if who.is_empty() { "somebody" } else { who };
     let by = if why.is_empty() || why == NO_REASON { format!("by {who}") } else { format!("by {who}: {why}") };
     Statement::new(Some(Tone::Good), format!("is kept until {}", when(kept.last_minute())), by)
+}
+
+/// Says whether this parameter only has not allowed a stack. No one has chosen to protect it.
+fn is_lack_of_permission(parameter: &str) -> bool {
+    [Protection::AllowStacks, Protection::AllowedRegions].iter().any(|lack| lack.to_string() == parameter)
 }

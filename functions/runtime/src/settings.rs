@@ -1,6 +1,6 @@
 //! What the template tells the functions about the installation.
 
-use ebb_model::{Result, RunResult};
+use ebb_model::{Arn, Result, RunResult};
 
 #[derive(Clone, Debug)]
 pub struct Settings {
@@ -15,18 +15,22 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Reads the settings from the environment variables that `var` looks up. Fails if one is missing, except `EBB_OPERATES`.
+    /// Reads the settings from the environment variables that `var` looks up. The other names follow from the function's own ARN,
+    /// because variables for them would take room from the guardrails, and a call to STS would take a tenth of the time that a
+    /// person waits for the first answer.
     pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
-        let text = |name: &str| var(name).ok_or_else(|| RunResult::Error.because(format!("the variable {name} is not set")));
-        let endpoint = text("EBB_ENDPOINT")?;
+        let endpoint = var("EBB_ENDPOINT").unwrap_or_default();
+        let invalid = || RunResult::Error.because("the variable EBB_ENDPOINT is not the ARN of a function of Ebb");
+        let Arn { partition, region, account, resource, .. } = Arn::parse(&endpoint).ok_or_else(invalid)?;
+        let (app, _) = resource.trim_prefix("function:").rsplit_once('-').ok_or_else(invalid)?;
+        let machine = |name: &str| format!("arn:{partition}:states:{region}:{account}:stateMachine:{app}-{name}");
         Ok(Settings {
             operates: var("EBB_OPERATES").as_deref() == Some("true"),
-            // From the ARN, because a call to STS would take a tenth of the time that a person waits for the first answer.
-            account: ebb_model::Arn::parse(&endpoint).map_or("", |arn| arn.account).to_owned(),
+            account: account.to_owned(),
+            teardown_machine: machine("teardown"),
+            sweep_machine: machine("sweep"),
+            lock_keeper: format!("{app}-lock-keeper"),
             endpoint,
-            teardown_machine: text("EBB_TEARDOWN_MACHINE")?,
-            sweep_machine: text("EBB_SWEEP_MACHINE")?,
-            lock_keeper: text("EBB_LOCK_KEEPER")?,
         })
     }
 
@@ -36,7 +40,7 @@ impl Settings {
         machine.strip_suffix("-sweep").unwrap_or(machine)
     }
 
-    /// Returns the ARN of the state machine that sends mails. A variable for it would take room from the guardrails.
+    /// Returns the ARN of the state machine that sends mails.
     pub(crate) fn notify_machine(&self) -> String {
         format!("{}-notify", self.sweep_machine.strip_suffix("-sweep").unwrap_or_default())
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ebb_engine::previews::records::{self, Record, Records};
 use ebb_engine::sweep::previews::PreviewPatterns;
 use ebb_model::cdkd::keys::{StateKey, leftovers_folder, parse_state_key};
-use ebb_model::pull_request::{Patterns, Repository};
+use ebb_model::pull_request::{OwnedPatterns, Repository};
 use ebb_model::time::days;
 use ebb_model::{Bucket, Clock, Result, Run, RunError, RunResult, StackKey, root_of};
 
@@ -20,16 +20,16 @@ pub async fn read_all(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<Records>>
     Ok(try_at_once(reads).await?.into_iter().flatten().collect())
 }
 
-/// Returns the patterns of the `parameter` `Previews` and of the workflows that have reported under the prefix. Fails if a record
+/// Returns the patterns of Ebb's `parameters` and of the workflows that have reported under the prefix. Fails if a record
 /// cannot be read, because it may put any stacks together.
 pub async fn read_patterns(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
     prefix: &str,
-    parameter: &Patterns,
+    parameters: &[OwnedPatterns],
 ) -> Result<PreviewPatterns> {
     let all = retry_transient(clock, || read_all(bucket, prefix)).await?;
-    Ok(PreviewPatterns::new(parameter, &all))
+    Ok(PreviewPatterns::new(parameters, &all))
 }
 
 pub async fn read(bucket: &dyn Bucket, key: String) -> Result<Option<Records>> {

@@ -42,8 +42,12 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
     let bucket = bucket(app, place, findings).await;
     if bucket.is_some() {
         states(app, place, findings).await;
-        previews::check_stacks_and_workflow(app, place, findings).await;
     }
+    let mut places = Vec::from_iter(bucket.is_some().then(|| place.clone()));
+    if place.target.is_none() {
+        places.extend(places_in_other_accounts(app, flags));
+    }
+    previews::check_stacks_and_workflows(app, &places, findings).await;
     previews::check_provider(app, findings).await;
     if place.target.is_none() {
         target_roles(app, flags, findings).await;
@@ -55,6 +59,13 @@ pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings
     deliveries(app, findings).await;
     concurrency::check(app, findings).await;
     bucket
+}
+
+/// Returns a place for each role that `AllowedTargetRoles` names in another account than Ebb's.
+fn places_in_other_accounts(app: &App, flags: &PlaceFlags) -> Vec<Place> {
+    let roles = app.installation.target_roles.iter().filter(|role| !role.contains(['*', '?']));
+    let places = roles.map(|role| Place { target: Some(flags.target(role)), ..Place::default() });
+    places.filter(|place| app.account_of(place) != app.installation.account).collect()
 }
 
 /// Checks the state bucket and its conditional writes. Returns where the states are, or `None` if it is missing or fails.

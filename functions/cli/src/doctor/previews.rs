@@ -1,52 +1,112 @@
 //! Checks the way from GitHub to the previews, for an installation with the parameter `Previews`.
 
+use std::collections::BTreeSet;
+
 use ebb_api::previews::{Previews, Wanted};
 use ebb_api::query::{Place, Question};
-use ebb_engine::previews::Preview;
-use ebb_engine::previews::records::Records;
-use ebb_model::Instant;
-use ebb_model::pull_request::Patterns;
-use ebb_model::text::count;
+use ebb_engine::previews::records::{Records, parse_scope};
+use ebb_model::pull_request::{OwnedPatterns, Patterns};
+use ebb_model::text::{self, count};
 use ebb_model::time::words::ago;
+use ebb_model::{Instant, StackRef, root_of};
+use futures::{StreamExt, stream};
 
 use super::{Findings, Health};
 use crate::app::App;
 use crate::{advice, aws, clock};
 
+const MAX_NAMED: usize = 5;
+/// Each question starts a function, and a new account may run only ten of them.
+const AT_ONCE: usize = 4;
 const PROVIDER: &str = "token.actions.githubusercontent.com";
 /// The audience that the role's trust policy asks for.
 const AUDIENCE: &str = "sts.amazonaws.com";
 
-/// Adds a finding for each pattern, and one on when the workflow has last reported.
-pub(super) async fn check_stacks_and_workflow(app: &App, place: &Place, findings: &mut Findings<'_>) {
+/// The previews of all repositories in one account.
+struct InAccount<'a> {
+    account: &'a str,
+    stacks: BTreeSet<StackRef>,
+    records: Vec<Records>,
+}
+
+/// Adds findings for each repository: on its patterns, on when its workflow has last reported, and on the previews in these `places`
+/// that no workflow covers.
+pub(super) async fn check_stacks_and_workflows(app: &App, places: &[Place], findings: &mut Findings<'_>) {
     const CHECK: &str = "previews";
-    let patterns = &app.installation.previews;
+    let patterns = Vec::from_iter(app.installation.previews.iter().flat_map(|owned| owned.patterns.words()).cloned());
     if patterns.is_empty() {
         return;
     }
-    let wanted = Box::new(Wanted { patterns: patterns.clone(), ..Wanted::default() });
-    let listed: Previews = match app.ask(&Question::Previews { place: place.clone(), wanted }).await {
-        Ok(listed) => listed,
-        Err(error) => return findings.add_error(CHECK, &error),
-    };
-    for pattern in patterns {
-        match fitting(pattern, &listed.previews) {
-            0 => findings.add(
-                CHECK,
-                Health::Warning,
-                format!("{pattern} fits no stack. If there are previews, compare it with the names in `ebb list`. Case matters"),
-            ),
-            stacks => findings.add(CHECK, Health::Ok, format!("{pattern} fits {}", count(stacks, "stack"))),
+    let wanted = Box::new(Wanted { patterns, ..Wanted::default() });
+    let ask =
+        async |place: &Place| app.ask::<Previews>(&Question::Previews { place: place.clone(), wanted: wanted.clone() }).await;
+    let answers: Vec<_> = stream::iter(places).map(ask).buffered(AT_ONCE).collect().await;
+    let mut accounts = Vec::new();
+    for (place, answer) in places.iter().zip(answers) {
+        let account = app.account_of(place);
+        match answer {
+            Ok(Previews { previews, records, .. }) => {
+                let stacks = previews.into_iter().flat_map(|preview| preview.stacks).map(|one| one.stack).collect();
+                accounts.push(InAccount { account, stacks, records });
+            }
+            Err(error) if place.target.is_none() => findings.add_error(CHECK, &error),
+            // The check of the target roles has the way out.
+            Err(error) => findings.add(CHECK, Health::Warning, format!("not checked in account {account}: {error}")),
         }
     }
-    let (health, message) = workflow(&listed.records, patterns, app.installation.repository.as_deref(), clock::now());
-    findings.add("workflow", health, message);
+    if accounts.is_empty() {
+        return;
+    }
+    let records = Vec::from_iter(accounts.iter().flat_map(|found| &found.records).cloned());
+    for owned in &app.installation.previews {
+        for pattern in owned.patterns.words() {
+            match fitting(pattern, &accounts) {
+                0 => findings.add(
+                    CHECK,
+                    Health::Warning,
+                    format!(
+                        "{pattern} fits no stack. If there are previews, compare it with the names in `ebb list`. Case matters"
+                    ),
+                ),
+                stacks => findings.add(CHECK, Health::Ok, format!("{pattern} fits {}", count(stacks, "stack"))),
+            }
+        }
+        let (health, message) = workflow(&records, owned.patterns.words(), owned.repository.as_deref(), clock::now());
+        findings.add("workflow", health, message);
+        for found in &accounts {
+            let stacks = uncovered(owned, found, clock::now());
+            if !stacks.is_empty() {
+                let (account, stacks) = (found.account, text::first(&stacks, MAX_NAMED, ", "));
+                let fix = "Its workflow must name that account and their pattern. To print one that does:";
+                let message = format!("no night of a workflow covers these previews in account {account}: {stacks}. {fix}");
+                findings.add_with_command("workflow", Health::Warning, message, &advice::ebb(&app.global).configure(&[]));
+            }
+        }
+    }
 }
 
-fn fitting(pattern: &str, previews: &[Preview]) -> usize {
+fn fitting(pattern: &str, accounts: &[InAccount<'_>]) -> usize {
     let Ok(pattern) = Patterns::from_parameter(pattern) else { return 0 };
-    let stacks = previews.iter().flat_map(|preview| &preview.stacks);
-    stacks.filter(|one| !pattern.numbers(&one.stack.stack).is_empty()).count()
+    accounts.iter().flat_map(|found| &found.stacks).filter(|one| !pattern.numbers(&one.stack).is_empty()).count()
+}
+
+/// Returns the names of the repository's stacks for which no night has recently looked in their account and region.
+fn uncovered(owned: &OwnedPatterns, found: &InAccount<'_>, now: Instant) -> Vec<String> {
+    let mut nights = Vec::new();
+    for records in found.records.iter().filter(|records| owned.repository.is_none() || owned.is_of(&records.repository.name)) {
+        nights.extend(
+            records.nights.keys().filter(|scope| records.expects_night(scope, now)).filter_map(|scope| parse_scope(scope)),
+        );
+    }
+    let mut names = BTreeSet::new();
+    for StackRef { stack, region } in found.stacks.iter().filter(|one| !owned.patterns.numbers(&one.stack).is_empty()) {
+        let is_covered =
+            nights.iter().any(|(patterns, only)| !patterns.numbers(stack).is_empty() && only.is_none_or(|only| only == region));
+        if !is_covered {
+            names.insert(root_of(stack).to_owned());
+        }
+    }
+    Vec::from_iter(names)
 }
 
 /// Says when a run for all previews has last reported with one of these patterns. Without a `repository`, any counts.
@@ -63,7 +123,8 @@ fn workflow(all: &[Records], patterns: &[String], repository: Option<&str>, now:
     let Some((at, is_recent, name)) = nights.into_iter().max() else {
         let fix =
             "Neither a dry run nor a close counts. Once the dry run is right and its line is removed, run the workflow by hand";
-        return (Health::Warning, format!("no night of the workflow has reported yet. {fix}"));
+        let of = repository.map_or_default(|name| format!(" of {name}"));
+        return (Health::Warning, format!("no night of the workflow{of} has reported yet. {fix}"));
     };
     let last = format!("the workflow of {name} has last reported {}", ago(at, now));
     if is_recent {
@@ -75,7 +136,10 @@ fn workflow(all: &[Records], patterns: &[String], repository: Option<&str>, now:
 /// Adds a finding on the account's OIDC provider for GitHub, without which no job can assume the role of the parameter `Repository`.
 pub(super) async fn check_provider(app: &App, findings: &mut Findings<'_>) {
     const CHECK: &str = "GitHub role";
-    let Some(repository) = &app.installation.repository else { return };
+    let repository = Vec::from_iter(app.installation.previews.iter().filter_map(|owned| owned.repository.as_deref())).join(", ");
+    if repository.is_empty() {
+        return;
+    }
     let arn = format!("arn:{}:iam::{}:oidc-provider/{PROVIDER}", app.installation.partition, app.installation.account);
     let answer =
         aws_sdk_iam::Client::new(&app.config).get_open_id_connect_provider().open_id_connect_provider_arn(&arn).send().await;
@@ -86,7 +150,10 @@ pub(super) async fn check_provider(app: &App, findings: &mut Findings<'_>) {
                 return findings.add(
                     CHECK,
                     Health::Ok,
-                    format!("the account has GitHub's OIDC provider, through which {repository} assumes {role}"),
+                    format!(
+                        "the account has GitHub's OIDC provider, through which {repository} can assume {role}. Ebb cannot see \
+                         whether GitHub uses another subject or issuer there, which needs a role of your own"
+                    ),
                 );
             }
             Ok(_) => (
@@ -114,6 +181,25 @@ mod tests {
     use ebb_model::time::days;
 
     use super::*;
+
+    #[test]
+    fn a_preview_is_covered_only_by_a_recent_night_of_its_repository_with_its_pattern_and_region() {
+        let owned = OwnedPatterns::other("acme/shop=Shop-{number} Shop-{number}-*").unwrap();
+        let stacks =
+            ["Shop-1", "Shop-1-Api", "Blog-1"].map(|name| StackRef { stack: name.to_owned(), region: "us-east-1".to_owned() });
+        for (name, scope, days_ago, expected) in [
+            ("acme/shop", "Shop-{number} Shop-{number}-*", 1, ""),
+            ("acme/shop", "Shop-{number}-* in us-east-1", 1, "Shop-1"),
+            ("acme/shop", "Shop-{number}-* in eu-west-1", 1, "Shop-1 Shop-1-Api"),
+            ("acme/shop", "Shop-{number} Shop-{number}-*", 4, "Shop-1 Shop-1-Api"),
+            ("acme/blog", "Shop-{number} Shop-{number}-*", 1, "Shop-1 Shop-1-Api"),
+        ] {
+            let mut records = Records::new(Repository { id: 1, name: name.to_owned() });
+            records.nights.insert(scope.to_owned(), Instant::EPOCH + days(10 - days_ago));
+            let found = InAccount { account: "", stacks: stacks.clone().into(), records: vec![records] };
+            assert_eq!(uncovered(&owned, &found, Instant::EPOCH + days(10)).join(" "), expected, "{name} {scope}");
+        }
+    }
 
     #[test]
     fn only_a_recent_night_of_the_repository_with_one_of_the_patterns_counts() {

@@ -32,7 +32,9 @@ pub(super) async fn run(args: &DoctorArgs, ebb: Ebb, route: &Route, states: &Sta
     let stack = match route {
         Route::Direct(app) if args.stack_prefix == name::DEFAULT_PREFIX => {
             let allowed = &app.installation.allowed_stacks;
-            let Some(stack) = name::fitting(allowed).or_else(|| name::like_preview(&app.installation.previews)) else {
+            let Some(stack) =
+                name::fitting(allowed).or_else(|| name::like_preview(app.installation.previews.first()?.patterns.words()))
+            else {
                 let setting = format!("AllowStacks={}", with_allowed(allowed, &format!("{}-*", name::DEFAULT_PREFIX)));
                 let why = "no pattern of AllowStacks has a * with room for the name of a test stack. To allow test stacks:";
                 findings.add_with_command(CHECK, Health::Failed, why, &ebb.configure(&[setting]));

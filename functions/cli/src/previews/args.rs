@@ -3,21 +3,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_api::query::Installation;
 use ebb_engine::previews::next::{Mode, Orders};
 use ebb_github::{DEFAULT_API_URL, GitHub, Settings};
+use ebb_model::Options;
 use ebb_model::pull_request::Patterns;
 use ebb_model::request::{MadeWithin, OnlyLeftovers};
-use ebb_model::{Options, text};
 
-use crate::args::StackFlags;
+use crate::args::{StackFlags, several_accounts};
 use crate::clock::RealClock;
 use crate::error::{Error, Result};
 use crate::request::ALLOWS;
 use crate::times;
 
 #[derive(clap::Args)]
-#[command(args_conflicts_with_subcommands = true)]
+#[command(args_conflicts_with_subcommands = true, mut_arg("account", several_accounts))]
 pub(crate) struct PreviewsArgs {
     #[command(subcommand)]
     pub(super) command: Option<PreviewsCommand>,
@@ -33,17 +32,17 @@ pub(super) enum PreviewsCommand {
 
 #[derive(clap::Args)]
 pub(super) struct Which {
-    /// A pull request's stacks, such as 'Shop-pr-{number}-*'. The default is Ebb's parameter Previews
+    /// A pull request's stacks, such as 'Shop-pr-{number}-*'. The default is the repository's patterns in Ebb's parameters
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
-    /// Only the preview of this pull request
+    /// Only the preview of this pull request. In a job on GitHub, a delete takes the one that was closed or reopened
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     pub(super) number: Option<u64>,
     /// How long a preview stays whole after a close without a merge: 0, 90min, 3d
     #[arg(long, value_name = "TIME", default_value = "24h", value_parser = grace)]
     pub(super) grace: Duration,
-    /// The repository on GitHub, by default GITHUB_REPOSITORY. For the stacks of the parameter Previews, it is always the parameter
-    /// Repository. The command also reads GITHUB_TOKEN and GITHUB_API_URL
+    /// The repository on GitHub. The default is GITHUB_REPOSITORY, or else the one to which Ebb's parameters give the patterns.
+    /// The command also reads GITHUB_TOKEN and GITHUB_API_URL
     #[arg(long, value_name = "OWNER/NAME", env = "GITHUB_REPOSITORY", hide_env = true)]
     repository: Option<String>,
     #[command(flatten)]
@@ -51,6 +50,7 @@ pub(super) struct Which {
 }
 
 #[derive(clap::Args)]
+#[command(mut_arg("account", several_accounts))]
 pub(super) struct DeleteArgs {
     #[command(flatten)]
     pub(super) which: Which,
@@ -60,7 +60,7 @@ pub(super) struct DeleteArgs {
     /// Do not make a plan first, and do not ask
     #[arg(long, short)]
     pub(super) yes: bool,
-    /// With --number: succeed if the preview is already gone
+    /// For one pull request: succeed if the preview is already gone
     #[arg(long)]
     pub(super) if_exists: bool,
     /// Delete all that a preview has made, also retained data, orphans and what its template protects, without final snapshots.
@@ -80,7 +80,7 @@ pub(super) struct DeleteArgs {
     /// terminationProtection
     #[arg(long, help_heading = ALLOWS)]
     pub(super) remove_protection: bool,
-    /// With --number: how long to wait while a deployment holds a lock: seconds, or a time such as 10m
+    /// For one pull request: how long to wait while a deployment holds a lock: seconds, or a time such as 10m
     #[arg(long, value_name = "TIME", value_parser = times::seconds, default_value = "0", help_heading = ALLOWS)]
     pub(super) lock_wait: u64,
 }
@@ -89,30 +89,12 @@ fn grace(text: &str) -> Result<Duration, String> {
     if text.trim() == "0" { Ok(Duration::ZERO) } else { times::long(text) }
 }
 
-/// Returns the patterns of the parameter `Previews`, for a command that has none.
-pub(super) fn default_patterns(installation: &Installation) -> Result<Patterns> {
-    if installation.previews.is_empty() {
-        return Err(Error::invalid(
-            "the pattern is missing: add one such as 'Shop-pr-{number}-*', or set Ebb's parameter Previews",
-        ));
-    }
-    Ok(Patterns::parse(&installation.previews)?)
-}
-
-/// Returns the repository to ask. Every repository has a pull request 42, so only `Repository` decides about the stacks of `Previews`.
-fn repository<'a>(named: Option<&'a str>, patterns: &Patterns, installation: &'a Installation) -> Result<&'a str> {
-    let is_about_previews = patterns.overlap(&Patterns::parse(&installation.previews)?);
-    match (named, installation.repository.as_deref()) {
-        (Some(named), Some(own)) if is_about_previews && !named.eq_ignore_ascii_case(own) => Err(Error::invalid(format!(
-            "the stacks {} belong to the repository {own}, so the pull requests of {} cannot decide about them. Use other patterns, \
-             or add --repository {own}. If the repository has a new name, change Ebb's parameter Repository",
-            installation.previews.join(" "),
-            text::escaped(named)
-        ))),
-        (_, Some(own)) if is_about_previews => Ok(own),
-        (Some(named), _) => Ok(named),
-        (None, _) => Err(Error::invalid("the repository is not known: add --repository OWNER/NAME, or set GITHUB_REPOSITORY")),
-    }
+/// Returns the client that asks about this repository.
+pub(super) fn github(repository: &str) -> Result<GitHub> {
+    let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.trim().is_empty());
+    let api_url = variable("GITHUB_API_URL").unwrap_or_else(|| DEFAULT_API_URL.to_owned());
+    let settings = Settings { api_url, repository: repository.to_owned(), token: variable("GITHUB_TOKEN") };
+    GitHub::new(settings, Arc::new(RealClock)).map_err(Error::invalid)
 }
 
 impl Which {
@@ -128,21 +110,16 @@ impl Which {
         Ok(Some(Patterns::parse(&words)?))
     }
 
-    pub(super) fn github(&self, patterns: &Patterns, installation: &Installation) -> Result<GitHub> {
-        let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.trim().is_empty());
-        let named = self.repository.as_deref().map(str::trim).filter(|name| !name.is_empty());
-        let repository = repository(named, patterns, installation)?.to_owned();
-        let api_url = variable("GITHUB_API_URL").unwrap_or_else(|| DEFAULT_API_URL.to_owned());
-        GitHub::new(Settings { api_url, repository, token: variable("GITHUB_TOKEN") }, Arc::new(RealClock))
-            .map_err(Error::invalid)
+    pub(super) fn named_repository(&self) -> Option<&str> {
+        self.repository.as_deref().map(str::trim).filter(|name| !name.is_empty())
     }
 }
 
 impl DeleteArgs {
-    pub(super) fn orders(&self, is_plan: bool) -> Orders {
+    pub(super) fn orders(&self, mode: Mode, number: Option<u64>) -> Orders {
         Orders {
-            mode: if is_plan { Mode::Plan } else { Mode::Delete },
-            is_close: self.which.number.is_some(),
+            mode,
+            is_close: number.is_some(),
             if_exists: self.if_exists,
             deletes_everything: self.delete_everything,
             removes_protection: self.remove_protection,
@@ -178,31 +155,6 @@ impl DeleteArgs {
         match self.delete_everything {
             true => Options { made_within: Some(MadeWithin::NEVER), remove_protection: true, ..self.options_for_leftovers() },
             false => self.options(),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_repository_of_the_installation_decides_about_its_previews() {
-        let with_own_role = Installation { previews: vec!["Shop-pr-{number}-*".to_owned()], ..Installation::default() };
-        let bound = Installation { repository: Some("acme/shop".to_owned()), ..with_own_role.clone() };
-        for (installation, pattern, named, expected) in [
-            (&bound, "Shop-pr-{number}-*", None, Some("acme/shop")),
-            (&bound, "Shop-pr-{number}-*", Some("Acme/Shop"), Some("acme/shop")),
-            (&bound, "Shop-pr-{number}-*", Some("acme/shop-2"), None),
-            (&bound, "Shop-pr-{number}-Api", Some("acme/blog"), None),
-            (&bound, "Shop-pr-80-Api-{number}", Some("acme/blog"), None),
-            (&bound, "S*-{number}-Api", Some("acme/blog"), None),
-            (&bound, "Shop-Admin-pr-{number}-*", Some("acme/admin"), Some("acme/admin")),
-            (&bound, "Blog-pr-{number}", None, None),
-            (&with_own_role, "Shop-pr-{number}-*", Some("acme/blog"), Some("acme/blog")),
-        ] {
-            let patterns = Patterns::from_parameter(pattern).unwrap();
-            assert_eq!(repository(named, &patterns, installation).ok(), expected, "{pattern} {named:?}");
         }
     }
 }

@@ -137,7 +137,7 @@ impl Job<'_> {
         let own = all.iter().find(|records| records.repository.id == repository);
         let record = own.and_then(|own| own.find(&self.scope, number));
         case.was_seen_closed = record.is_some_and(|record| record.state.closed_at().is_some());
-        let is_night = self.delete.is_some() && self.which.number.is_none();
+        let is_night = self.delete.is_some() && self.number.is_none();
         case.expects_night = is_night || own.is_none_or(|own| own.expects_night(&self.scope, now));
         case.terms.open_elsewhere = open_elsewhere(all, repository, &case.preview.names(), now);
         if case.has_later_pushes() {

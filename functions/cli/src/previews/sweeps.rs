@@ -142,7 +142,7 @@ impl Job<'_> {
             ClosedPreviews { repository, scope: self.scope.clone(), deletes_everything: delete.delete_everything, previews };
         let regions = Vec::from_iter(self.which.at.stack_region.clone());
         let select = Select { stacks: closed.roots(), regions, closed: Some(Box::new(closed)), ..Select::default() };
-        let name = sweep_name(self.which.number);
+        let name = sweep_name(self.number);
         let options = if step == Step::Leftovers { delete.options_for_leftovers() } else { delete.options() };
         let confirm = self.is_real().then(|| name.clone());
         let mut request = Request { confirm, dry_run: !self.is_real(), plan, options, ..self.place.request() }.to_json();

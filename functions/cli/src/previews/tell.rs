@@ -30,11 +30,11 @@ impl Job<'_> {
         if !self.is_real() {
             return;
         }
-        let is_night = self.which.number.is_none();
+        let is_night = self.number.is_none();
         let existing = BTreeSet::from_iter(works.iter().filter(|work| !work.case.preview.is_empty()).map(Work::number));
         let recorded = stored.iter().flat_map(|records| &records.previews).filter(|record| record.scope == self.scope);
         let mut gone = BTreeSet::from_iter(recorded.map(|record| record.number));
-        gone.retain(|number| !existing.contains(number) && self.which.number.is_none_or(|own| own == *number));
+        gone.retain(|number| !existing.contains(number) && self.number.is_none_or(|own| own == *number));
         let repository = match works.iter().find_map(|work| work.case.known()) {
             Some(known) => known.pull.repository.clone(),
             None if !is_night && gone.is_empty() => return,

@@ -93,6 +93,7 @@ impl Work {
     pub(super) fn into_row(self, verdict: Verdict) -> Row {
         let judged = self.progress.judged.as_ref().unwrap_or(&self.case.preview);
         Row {
+            account: None,
             stacks: judged.stacks.iter().map(|stack| stack.stack.clone()).collect(),
             answer: self.case.known().map(|answer| (answer.pull.clone(), answer.asked_at)),
             grace_until: self.case.grace_until(),

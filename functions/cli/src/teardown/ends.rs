@@ -5,6 +5,7 @@ use std::cell::{Cell, RefCell};
 use std::time::Duration;
 
 use ebb_api::outcome::Outcome;
+use ebb_model::cause::detail::Allowing;
 use ebb_model::text::count;
 use ebb_model::{Request, Scope};
 use ebb_render::advice::Occasion;
@@ -18,7 +19,7 @@ use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::screen::Tone;
 use crate::table::{ColumnKind, Status, Table};
-use crate::{clock, problems};
+use crate::{advice, clock, problems};
 
 enum Stage {
     NotStarted,
@@ -194,6 +195,24 @@ impl<'a> Ends<'a> {
         true
     }
 
+    /// Prints one command that allows all refused stacks. Those of the single refusals would replace each other's values.
+    fn print_allowing_all(&self) {
+        let Steps { global, screen, .. } = self.steps;
+        let (mut all, mut refused) = (Allowing::default(), 0);
+        for entry in &self.entries {
+            if let Stage::Ended(ended) = &*entry.stage.borrow()
+                && let Some(allowing) = &ended.output.allowing
+            {
+                all.add(allowing);
+                refused += 1;
+            }
+        }
+        if refused > 1 && global.app_account.is_none() {
+            screen.gap();
+            screen.command("To allow all of them with one change", &advice::ebb(global).configure(&all.settings()));
+        }
+    }
+
     /// Prints the closing table, with the result of each stack.
     fn print_table(&self) {
         let Steps { global, screen, .. } = self.steps;
@@ -234,6 +253,7 @@ impl Drop for Ends<'_> {
             screen.gap();
             self.print_table();
         }
+        self.print_allowing_all();
         deleted::print_what_stays(&all_deleted, self.entries.len(), global, screen);
     }
 }

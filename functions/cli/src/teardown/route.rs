@@ -87,7 +87,7 @@ impl Route {
     pub(crate) fn home(&self) -> Home<'_> {
         match self {
             Route::Direct(app) => app.home(),
-            Route::ByEvent(sender) => Home { partition: &sender.caller.partition, account: None },
+            Route::ByEvent(sender) => Home { partition: &sender.caller.partition, account: None, target_roles: &[] },
         }
     }
 

@@ -42,7 +42,6 @@ pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation
         target_roles: roles.iter().flat_map(|roles| roles.split(',')).map(|role| role.trim().to_owned()).collect(),
         has_result_topic: text("EBB_HAS_RESULT_TOPIC").as_deref() == Some("1"),
         alarm_topic: text("EBB_ALARM_TOPIC_ARN"),
-        repository: text("EBB_REPOSITORY").and_then(|value| value.split(':').next().map(str::to_owned)),
         concurrency: text("EBB_AT_ONCE").as_deref().and_then(concurrency).unwrap_or_default(),
         ..Installation::default()
     })
@@ -71,7 +70,7 @@ async fn answer(question: Question, installation: &Installation, deps: &Overview
             json!(Installation {
                 may_lack_bucket,
                 allowed_stacks: deps.guardrails.allowed_stacks.clone(),
-                previews: deps.guardrails.previews.words().to_vec(),
+                previews: deps.guardrails.previews.clone(),
                 ..installation.clone()
             })
         }

@@ -14,7 +14,8 @@ pub fn yields_to_protection(resource: &Resource, run: &Run) -> bool {
     run.options.spares_protection_by_hand() && is_store(name) && can_be_protected(name) && !is_protected_by_template(resource)
 }
 
-fn is_protected_by_template(resource: &Resource) -> bool {
+/// Says whether the recorded properties switch a deletion protection on.
+pub fn is_protected_by_template(resource: &Resource) -> bool {
     if let Some(protection) = registry::find(&resource.resource_type).and_then(|found| found.protection)
         && resource.properties.get(protection.property) == Some(&protection.on)
     {

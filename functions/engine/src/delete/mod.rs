@@ -7,7 +7,7 @@ mod started_cluster;
 
 use std::time::Duration;
 
-pub use by_hand::yields_to_protection;
+pub use by_hand::{is_protected_by_template, yields_to_protection};
 use ebb_catalog::{Guard, registry};
 use ebb_model::provider::blockers::Checked;
 use ebb_model::provider::denial;

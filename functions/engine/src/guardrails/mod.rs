@@ -2,6 +2,7 @@
 //! whether Ebb is paused. They come from the functions' environment variables. Every refusal names its guardrail and the template
 //! parameter that changes it.
 
+mod allowing;
 mod denied_options;
 mod denied_types;
 mod ignored_prefixes;
@@ -13,17 +14,18 @@ pub mod self_protection;
 use std::collections::BTreeMap;
 use std::fmt;
 
+use allowing::allowed_by;
 pub use denied_options::DENIABLE;
 use denied_types::DeniedTypes;
 use ebb_model::cdkd::state::Schemas;
 use ebb_model::id::names::{check_prefix, is_bucket_name};
 use ebb_model::id::nesting;
-use ebb_model::pull_request::Patterns;
+use ebb_model::pull_request::OwnedPatterns;
 use ebb_model::request::MAX_STACKS;
 use ebb_model::text::glob;
 use ebb_model::{
-    ErrorDetail, Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account,
-    is_region, is_stack_name, root_of, text,
+    Options, Refusal, Request, Result, Row, Run, RunError, RunResult, Target, account_of_role, is_account, is_region,
+    is_stack_name, root_of, text,
 };
 use globset::GlobSet;
 pub(crate) use protect_tags::ProtectTags;
@@ -66,8 +68,9 @@ pub struct Guardrails {
     allow: GlobSet,
     /// The patterns of `allow`.
     pub allowed_stacks: Vec<String>,
-    /// The parameter `Previews`. Its stacks count as named by `AllowStacks` and by `AllowDeleteRetained`.
-    pub previews: Patterns,
+    /// The parameters `Previews` and `OtherRepositories`. Their stacks count as named by `AllowStacks` and by
+    /// `AllowDeleteRetained`.
+    pub previews: Vec<OwnedPatterns>,
     deny: GlobSet,
     /// The patterns of `deny`, for warnings.
     deny_patterns: Vec<String>,
@@ -79,6 +82,8 @@ pub struct Guardrails {
     /// Empty allows every region.
     regions: Vec<String>,
     target_roles: GlobSet,
+    /// The patterns of `target_roles`.
+    pub target_role_patterns: Vec<String>,
     /// Accounts whose events may target other accounts than their own.
     trusted: Vec<String>,
 }
@@ -120,6 +125,17 @@ impl Guardrails {
             values.ok_or_else(|| bad(name, format!("has a value that is not valid (parameter {parameter})")))
         };
         let protect_tag = text("EBB_PROTECT_TAG").unwrap_or_else(|| DEFAULT_PROTECT_TAG.to_owned());
+        let mut previews = Vec::new();
+        if let Some(patterns) = text("EBB_PREVIEWS") {
+            let first = OwnedPatterns::first(&patterns, text("EBB_REPOSITORY").as_deref());
+            previews.push(
+                first.map_err(|error| bad("EBB_PREVIEWS", format!("is not valid (parameter Previews): {}", error.message)))?,
+            );
+        }
+        for entry in list("EBB_OTHER_REPOSITORIES", "") {
+            let invalid = |why| bad("EBB_OTHER_REPOSITORIES", format!("is not valid (parameter OtherRepositories): {why}"));
+            previews.push(OwnedPatterns::other(&entry).map_err(|error| invalid(error.message))?);
+        }
         Ok(Guardrails {
             app,
             default_bucket,
@@ -141,8 +157,7 @@ impl Guardrails {
             topics: ["EBB_RESULT_TOPIC_ARN", "EBB_ALARM_TOPIC_ARN"].into_iter().filter_map(text).collect(),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             allowed_stacks: list("EBB_ALLOW_STACKS", "*"),
-            previews: Patterns::from_parameter(&text("EBB_PREVIEWS").unwrap_or_default())
-                .map_err(|error| bad("EBB_PREVIEWS", format!("is not valid (parameter Previews): {}", error.message)))?,
+            previews,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),
             deny_types: DeniedTypes::parse(&list("EBB_DENY_TYPES", ""))
@@ -152,6 +167,7 @@ impl Guardrails {
             regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,
             trusted: values("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account)?,
             target_roles: patterns("EBB_ALLOWED_TARGET_ROLES", "AllowedTargetRoles", "", glob::exact)?,
+            target_role_patterns: list("EBB_ALLOWED_TARGET_ROLES", ""),
         })
     }
 
@@ -169,11 +185,7 @@ impl Guardrails {
     /// the requester. `home` is the installation's own account.
     pub fn check_request(&self, request: &Request, home: &str) -> Result<()> {
         self.check_start()?;
-        self.check_stack(&request.stack)?;
-        self.check_options(&request.stack, &request.options)?;
-        self.check_confirming(&request.confirm_resources)?;
-        request.region.as_deref().map_or(Ok(()), |region| self.check_region(region))?;
-        self.check_target(request.target.as_ref())?;
+        self.check_allowed(request)?;
         let account = request.target.as_ref().map_or(home, |target| account_of_role(&target.role_arn));
         let requester = request.requested_by.as_deref();
         self.check_requester(requester, account).map_err(|refusal| match (requester, &request.target) {
@@ -201,6 +213,7 @@ impl Guardrails {
         let is_allowed = self.regions.is_empty() || self.regions.iter().any(|allowed| allowed == region);
         let what = format!("{} is not among the regions whose stacks may be torn down", shown(region));
         require(is_allowed, Refusal::AllowedRegions, &what)
+            .map_err(|refusal| allowed_by(refusal, Refusal::AllowedRegions, with_allowed(&self.regions, region)))
     }
 
     /// Whether the installation may serve only other accounts, so that its own needs no state bucket.
@@ -212,7 +225,9 @@ impl Guardrails {
     pub fn check_target(&self, target: Option<&Target>) -> Result<()> {
         let Some(Target { role_arn, .. }) = target else { return Ok(()) };
         let what = format!("this installation may not assume `roleArn` {}", shown(role_arn));
-        require(self.target_roles.is_match(role_arn), Refusal::AllowedTargetRoles, &what)
+        require(self.target_roles.is_match(role_arn), Refusal::AllowedTargetRoles, &what).map_err(|refusal| {
+            allowed_by(refusal, Refusal::AllowedTargetRoles, with_allowed(&self.target_role_patterns, role_arn))
+        })
     }
 
     /// Checks the account that sent the event: only a trusted one may tear down stacks in other accounts.
@@ -248,7 +263,7 @@ impl Guardrails {
     }
 
     pub(crate) fn is_preview(&self, stack: &str) -> bool {
-        !self.previews.numbers(stack).is_empty()
+        self.previews.iter().any(|owned| !owned.patterns.numbers(stack).is_empty())
     }
 
     /// Returns the refusal by `AllowStacks`, with a value of that parameter that would allow the stack.
@@ -257,15 +272,24 @@ impl Guardrails {
         if !is_stack_name(stack) {
             return refusal;
         }
-        RunError { detail: ErrorDetail::AllowStacks(with_allowed(&self.allowed_stacks, root_of(stack)).into()), ..refusal }
+        allowed_by(refusal, Refusal::AllowStacks, with_allowed(&self.allowed_stacks, root_of(stack)))
     }
 
     /// Checks the options that Ebb's administrator denies, or allows only for some stacks with their nested stacks.
     pub fn check_options(&self, stack: &str, options: &Options) -> Result<()> {
         self.check_denied_options(options)?;
+        if options.delete_retained { self.check_deleting_retained(stack) } else { Ok(()) }
+    }
+
+    /// Refuses `deleteRetained` for a stack that no parameter names for it.
+    fn check_deleting_retained(&self, stack: &str) -> Result<()> {
+        if self.allows_deleting_retained(stack) {
+            return Ok(());
+        }
         let what = format!("{} is not among the stacks for which a request may set `deleteRetained`", shown(stack));
-        require(!options.delete_retained || self.allows_deleting_retained(stack), Refusal::AllowDeleteRetained, &what)
-            .map_err(|refusal| refusal.or_choose(denied_options::without([denied_options::DELETE_RETAINED])))
+        let refusal =
+            refused(Refusal::AllowDeleteRetained, &what).or_choose(denied_options::without([denied_options::DELETE_RETAINED]));
+        Err(allowed_by(refusal, Refusal::AllowDeleteRetained, with_allowed(&self.delete_retained_patterns, root_of(stack))))
     }
 
     /// Returns the parameter for which no request may delete what this stack has retained, or `None` if a request may.
@@ -455,10 +479,9 @@ mod tests {
 
     #[test]
     fn previews_takes_the_values_that_the_template_takes() {
-        let cases: BTreeMap<String, Vec<String>> =
-            serde_json::from_str(include_str!("../../../../tests/preview-patterns.json")).unwrap();
+        let cases: serde_json::Value = serde_json::from_str(include_str!("../../../../tests/preview-patterns.json")).unwrap();
         for (kind, is_valid) in [("valid", true), ("wrong", false)] {
-            for value in &cases[kind] {
+            for value in cases[kind].as_array().unwrap().iter().map(|value| value.as_str().unwrap()) {
                 assert_eq!(guardrails(&[("EBB_PREVIEWS", value)]).is_ok(), is_valid, "{value}");
             }
         }

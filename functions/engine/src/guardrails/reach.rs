@@ -36,7 +36,7 @@ impl Guardrails {
 
     /// Says whether the patterns of a `parameter`, or those of `Previews`, may name a stack that `pattern` matches.
     fn may_name(&self, parameter: &[String], pattern: &str) -> bool {
-        let previews = self.previews.with_number(glob::DIGITS);
+        let previews = Vec::from_iter(self.previews.iter().flat_map(|owned| owned.patterns.with_number(glob::DIGITS)));
         parameter.iter().chain(&previews).any(|allowed| glob::may_overlap(root_of(allowed), root_of(pattern)))
     }
 }

@@ -77,6 +77,12 @@ pub fn scope(patterns: &Patterns, region: Option<&str>) -> String {
     }
 }
 
+/// Returns the patterns and the region of a [`scope`].
+pub fn parse_scope(scope: &str) -> Option<(Patterns, Option<&str>)> {
+    let (words, region) = scope.split_once(" in ").map_or((scope, None), |(words, region)| (words, Some(region)));
+    Some((Patterns::from_parameter(words).ok()?, region))
+}
+
 pub fn folder(prefix: &str) -> String {
     own_folder("previews", prefix)
 }

@@ -1,7 +1,9 @@
 //! What GitHub says about a pull request, and which stacks belong to it.
 
+mod owners;
 mod patterns;
 
+pub use owners::OwnedPatterns;
 pub use patterns::Patterns;
 use serde::{Deserialize, Serialize};
 

@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 
 use globset::GlobSet;
+use serde::{Deserialize, Serialize};
 
 use crate::text::glob;
-use crate::{Result, RunResult, root_of, text};
+use crate::{Result, RunError, RunResult, root_of, text};
 
 const NUMBER: &str = "{number}";
 const EXAMPLE: &str = "Shop-pr-{number}-*";
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(try_from = "Vec<String>", into = "Vec<String>")]
 pub struct Patterns {
     /// They are sorted, so that their order does not matter for the record of a preview.
     patterns: Vec<String>,
@@ -84,6 +86,28 @@ impl Patterns {
             }
         }
         fitting
+    }
+}
+
+impl PartialEq for Patterns {
+    fn eq(&self, other: &Patterns) -> bool {
+        self.patterns == other.patterns
+    }
+}
+
+impl Eq for Patterns {}
+
+impl TryFrom<Vec<String>> for Patterns {
+    type Error = RunError;
+
+    fn try_from(words: Vec<String>) -> Result<Patterns> {
+        Patterns::parse(&words)
+    }
+}
+
+impl From<Patterns> for Vec<String> {
+    fn from(patterns: Patterns) -> Vec<String> {
+        patterns.patterns
     }
 }
 

@@ -20,6 +20,7 @@ pub(super) enum Purpose {
     /// The installation has worded it, as the effect of a next input or a choice.
     Given(String),
     Allow,
+    AllowRetained,
     BeginCycle,
     CheckAfterDeployment,
     CheckWhetherDue,
@@ -68,8 +69,8 @@ pub(super) enum Action {
     ForListed(Verb, Box<Request>),
     /// Follows the teardown with this name.
     Watch(String),
-    /// Sets the parameter `AllowStacks` to this value.
-    Allow(String),
+    /// Changes Ebb's parameters. Each text is `Name=value`.
+    Configure(Vec<String>),
     /// Lets cdkd forget the states of a stack.
     Orphan { states: StatesToOrphan, key: StackKey, account: String },
 }
@@ -104,7 +105,7 @@ impl Hint {
                 Some(NextCommand { effect, command: ebb.write_at(verb.with_name(&request.stack), request) })
             }
             Action::Watch(name) => Some(NextCommand { effect, command: ebb.write(Verb::Watch.with_name(name)) }),
-            Action::Allow(stacks) => Some(NextCommand { effect, command: ebb.configure(&[format!("AllowStacks={stacks}")]) }),
+            Action::Configure(settings) => Some(NextCommand { effect, command: ebb.configure(settings) }),
             Action::Orphan { states, key, account } => {
                 let command = ebb.cdkd_state_orphan(&states.stacks, &states.bucket, key, account)?;
                 Some(NextCommand { effect: effect + &ebb.signed_in_to(account), command })
@@ -135,7 +136,8 @@ impl Purpose {
     fn words(&self) -> &str {
         match self {
             Purpose::Given(effect) => effect,
-            Purpose::Allow => "To allow the stack, as Ebb's administrator (with the CDK construct, set guardrails.allowStacks)",
+            Purpose::Allow => "To allow that, as Ebb's administrator (with the CDK construct, set its guardrails)",
+            Purpose::AllowRetained => "To also allow deleting what the stack retains",
             Purpose::BeginCycle => "To begin with this stack, unless the others import from it",
             Purpose::CheckAfterDeployment => {
                 "To check whether you still want this teardown, because one of its stacks may have been deployed since"

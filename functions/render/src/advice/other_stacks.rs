@@ -44,12 +44,12 @@ impl Ways<'_> {
         if self.stays_for_other_lock() {
             return Vec::new();
         }
-        self.wait_for_all(locked).into_iter().chain(self.remedy()).collect()
+        self.wait_for_all(locked).into_iter().chain(self.allow()).chain(self.remedy()).collect()
     }
 
     /// Returns only the hint that deals with the cause, for a stack whose teardown is in the command for all stacks.
     pub(super) fn without_teardown(&self) -> Vec<Hint> {
-        if self.stays_for_other_lock() { Vec::new() } else { Vec::from_iter(self.remedy()) }
+        if self.stays_for_other_lock() { Vec::new() } else { self.allow().into_iter().chain(self.remedy()).collect() }
     }
 
     /// Returns the teardown of this stack and the `locked` ones that waits for their locks, or `None` if waiting cannot help.

@@ -146,7 +146,7 @@ impl<'a> Ways<'a> {
         if self.stays_for_other_lock() {
             return Vec::new();
         }
-        self.wait().into_iter().chain(self.remedy().or_else(|| self.again())).collect()
+        self.wait().into_iter().chain(self.allow()).chain(self.remedy().or_else(|| self.again())).collect()
     }
 
     /// Says whether the lock that has stopped this stack is that of another root stack. Alone, a stack that stays for the lock of
@@ -180,7 +180,6 @@ impl<'a> Ways<'a> {
             // The command has seen the lock only in a dry run, which does not tell what kind of holder it has.
             (None, _) if self.cause.locked.is_some() => self.at_home(Purpose::Unlock, Verb::Unlock, locked_stack),
             (Some(Refusal::InCloudFormation), _) => self.orphan(),
-            (Some(Refusal::AllowStacks), _) => self.allow(),
             (Some(Refusal::Kept), _) if self.cause.output.is_some_and(|output| output.is_keep_misnamed) => None,
             (Some(Refusal::Kept), _) => self.at_home(Purpose::Release, Verb::Release, root_of(&self.request.stack)),
             (_, RunResult::LockError) => self.at_home(Purpose::UnlockIfAdvised, Verb::Unlock, locked_stack),
@@ -204,12 +203,19 @@ impl<'a> Ways<'a> {
         Some(self.destroy(purpose, &self.request))
     }
 
-    /// Returns the hint that adds the stack to `AllowStacks`, or `None` if the output has no such value or the reader is in
-    /// another account.
-    fn allow(&self) -> Option<Hint> {
-        let stacks = self.cause.output?.allow_stacks.as_deref()?;
+    /// Returns the hints that let Ebb's parameters allow the request.
+    pub(super) fn allow(&self) -> Vec<Hint> {
+        let mut hints = Vec::new();
         // A sender's profile is signed in to another account than Ebb's.
-        self.ebb.app_account.is_none().then(|| Hint::new(Purpose::Allow, Action::Allow(stacks.to_owned())))
+        let allowing = self.cause.output.and_then(|output| output.allowing.as_deref());
+        let Some(allowing) = allowing.filter(|_| self.ebb.app_account.is_none()) else { return hints };
+        let mut settings = allowing.settings();
+        hints.push(Hint::new(Purpose::Allow, Action::Configure(settings.clone())));
+        if let Some(value) = &allowing.for_retained {
+            settings.push(format!("AllowDeleteRetained={value}"));
+            hints.push(Hint::new(Purpose::AllowRetained, Action::Configure(settings)));
+        }
+        hints
     }
 
     /// Returns the hint that leaves the stack to CloudFormation, or `None` if the output lacks the states, the account or the region.

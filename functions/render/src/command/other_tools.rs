@@ -112,6 +112,14 @@ impl Ebb {
         format!("aws sns subscribe {} --protocol email --notification-endpoint you@example.com", joined(&place.concat()))
     }
 
+    /// Returns the commands that download the installation's own `ebb` to `file`, and make it executable only if it has this SHA-256.
+    pub fn download_command(&self, url: &str, sum: &str, file: &str) -> String {
+        let place = [flag("--profile", self.profile.as_ref()), flag("--region", self.region.as_ref())].concat();
+        let arguments = joined(&[vec![url.to_owned(), file.to_owned()], place].concat());
+        let line = quoted_whole(&format!("{sum}  {file}"));
+        format!("rm -f {file} && aws s3 cp {arguments} && echo {line} | sha256sum --check && chmod +x {file}")
+    }
+
     /// Returns a command of the AWS CLI for IAM, which has no region. The `words` must need no quotes.
     pub fn aws_iam(&self, words: &str) -> String {
         format!("aws iam {words} {}", joined(&flag("--profile", self.profile.as_ref()))).trim_end().to_owned()

@@ -4,6 +4,7 @@ pub mod comment;
 mod ends;
 mod row;
 mod stays;
+pub mod summary;
 mod swept;
 #[cfg(test)]
 mod tests;

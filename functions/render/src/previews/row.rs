@@ -12,6 +12,8 @@ use super::{Verdict, stack_in_words};
 #[derive(Clone, Debug)]
 pub struct Row {
     pub verdict: Verdict,
+    /// The account of its stacks, if the run has looked in several.
+    pub account: Option<String>,
     /// GitHub's last answer, and when the command asked for it.
     pub answer: Option<(PullRequest, Instant)>,
     /// The stacks that the preview had when it was judged.
@@ -31,6 +33,12 @@ pub struct Row {
 impl Row {
     pub fn number(&self) -> u64 {
         self.left.number
+    }
+
+    /// `The preview of pull request 42 is deleted`.
+    pub fn title(&self) -> String {
+        let account = self.account.as_ref().map_or_default(|account| format!(" in account {account}"));
+        format!("The preview of pull request {}{account} {}", self.number(), self.verdict.headline)
     }
 
     /// `open`, `closed` or `merged`. `None` if GitHub has not said.
@@ -53,8 +61,8 @@ impl Row {
         let Some(cause) = self.verdict.attention else {
             return if self.verdict.is_undecided { Need::AsBefore } else { Need::Nothing };
         };
-        let Verdict { headline, details, commands, .. } = &self.verdict;
-        let mut lines = vec![format!("The preview of pull request {} {headline}.", self.number()), String::new()];
+        let Verdict { details, commands, .. } = &self.verdict;
+        let mut lines = vec![format!("{}.", self.title()), String::new()];
         lines.extend(details.split_inclusive(". ").map(|sentence| sentence.trim_end().to_owned()));
         lines.push(String::new());
         lines.extend(self.left.names().iter().map(|stack| format!("Stack: {}", stack_in_words(stack))));
@@ -70,6 +78,7 @@ impl Row {
         let Verdict { headline, details, .. } = &self.verdict;
         let more = json!({
             "message": format!("The preview {headline}. {details}").trim_end(),
+            "account": self.account,
             "pullRequest": self.pull_request(),
             "stacks": self.stacks,
             "execution": self.execution,

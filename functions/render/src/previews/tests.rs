@@ -55,6 +55,7 @@ fn row(verdict: Verdict, left: Preview, deleted: Vec<Deleted>, closed_at: Instan
     };
     Row {
         verdict,
+        account: None,
         answer: Some((pull, T)),
         stacks: Vec::new(),
         left,
@@ -65,6 +66,30 @@ fn row(verdict: Verdict, left: Preview, deleted: Vec<Deleted>, closed_at: Instan
         warnings: Vec::new(),
         reports: Vec::new(),
     }
+}
+
+#[test]
+fn a_summary_shows_names_as_text_and_links_only_what_a_browser_opens() {
+    use super::summary::{Tense, of_previews};
+
+    let mut verdict = Verdict::failed(RunResult::Refused, "<b>Api</b> is protected.\n\n*Really*.");
+    verdict.commands.push(NextCommand { effect: "To delete it".to_owned(), command: "ebb destroy 'A&B'".to_owned() });
+    let stack = StackRef { stack: "Shop-pr-42".to_owned(), region: "us-east-1".to_owned() };
+    let deleted = vec![Deleted { stack: stack.clone(), data: vec!["table <Orders>".to_owned()] }];
+    let reports = vec!["https://a/b?c&d".to_owned(), "s3://a".to_owned()];
+    let rows = [Row { stacks: vec![stack], reports, ..row(verdict, Preview { number: 42, ..Preview::default() }, deleted, T) }];
+    let summary = of_previews(&rows, &["A *log* stays.".to_owned()], &[], Tense::Done);
+    for part in [
+        "<p>Warning: A *log* stays.</p><table>",
+        "<tr><td>42</td><td>Shop-pr-42 (us-east-1)</td>",
+        "<h4>Deleted data</h4><ul><li>Shop-pr-42: table &lt;Orders&gt;</li>",
+        "<code>ebb destroy 'A&amp;B'</code>",
+        r#"href="https://a/b?c&amp;d""#,
+    ] {
+        assert!(summary.contains(part), "{part} in {summary}");
+    }
+    assert!(!summary.contains("<b>") && !summary.contains("s3://") && !summary.trim_end().contains('\n'), "{summary}");
+    assert!(of_previews(&rows, &[], &[], Tense::Plan).contains("Data that would be deleted"));
 }
 
 #[test]

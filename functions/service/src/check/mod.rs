@@ -13,6 +13,7 @@ mod objection;
 mod saving;
 pub(crate) mod schedules;
 mod short_names;
+mod whole_refusal;
 
 use ebb_api::answer::{Answer, AnswerAddress};
 use ebb_api::objection::is_objection;
@@ -61,9 +62,10 @@ pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Ex
         deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
         Ok(run)
     };
+    let refused = whole_refusal::Refused { request: &request, execution, started_at, deps };
     let requested = match retry_transient(&*deps.services.clock, run).await {
         Ok(run) => run,
-        Err(run_error) => return refuse(&run_error, None, request.dry_run),
+        Err(run_error) => return refuse(&Box::pin(refused.complete(run_error, home)).await, None, request.dry_run),
     };
     let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
         Ok(run) => run,
@@ -92,7 +94,7 @@ pub(crate) async fn check(arn: &ExecutionArn<'_>, execution: &str, described: Ex
     }
     let mut answer = match judged {
         Ok(answer) => answer,
-        Err(run_error) => Box::pin(refuse_with_notes(&run_error, &run, deps)).await,
+        Err(run_error) => Box::pin(refuse_with_notes(&Box::pin(refused.complete(run_error, home)).await, &run, deps)).await,
     };
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer)

@@ -3,7 +3,7 @@
 use ebb_engine::sweep::previews::{InUse, PreviewPatterns, Previews};
 use ebb_engine::sweep::{Select, Tree};
 use ebb_model::cdkd::keys::kept_folder;
-use ebb_model::pull_request::Patterns;
+use ebb_model::pull_request::OwnedPatterns;
 use ebb_model::{Bucket, Clock, Instant, Refusal, Result, RunError, StackKey, StackRef};
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::keeps::check_kept_among;
@@ -18,7 +18,7 @@ pub(crate) struct PreviewReader<'a> {
     pub(crate) prefix: &'a str,
     pub(crate) select: &'a Select,
     /// The parameter `Previews`.
-    pub(crate) parameter: &'a Patterns,
+    pub(crate) parameter: &'a [OwnedPatterns],
     /// When the sweep began.
     pub(crate) began: Instant,
     /// The stacks for which the listing shows a lock.

@@ -19,8 +19,7 @@ use super::super::lock::failure;
 use super::super::scale::{App, ask};
 
 fn console(app: &App, tidy: Tidy) -> Result<ebb_service::overview::OverviewDeps, Failure> {
-    let mut settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
-    settings.sweep_machine = "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-sweep".to_owned();
+    let settings = Settings::from_vars(|_| Some("arn:aws:lambda:us-east-1:123456789012:function:ebb-query".to_owned()))?;
     let deps =
         ebb_service::overview::OverviewDeps::new(app.services.clone(), app.guardrails.clone(), Arc::new(NoMachines), settings);
     Ok(deps.with_scheduler(Arc::new(tidy)))

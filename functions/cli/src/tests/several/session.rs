@@ -55,7 +55,7 @@ impl Session {
             // The command gives up a look at the progress when the teardown has ended.
             reply.send(self.answer(&request).await).ok();
         });
-        let mut command = Box::pin(crate::command(&args, &screen));
+        let mut command = Box::pin(crate::command(&args, &screen, None));
         let in_virtual_time = poll_fn(move |context| {
             crate::clock::FROZEN.set(self.preview.now());
             command.as_mut().poll(context)

@@ -1,29 +1,29 @@
-//! The patterns with `{number}` that people have given Ebb: the parameter `Previews`, and those with which a workflow has reported.
+//! The patterns with `{number}` that people have given Ebb: those in its parameters, and those with which a workflow has reported.
 //!
 //! Ebb takes the patterns of a record, and not its list of stacks. They also fit a stack that someone has deployed since the report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_model::pull_request::Patterns;
+use ebb_model::pull_request::{OwnedPatterns, Patterns};
 
-use crate::previews::records::Records;
+use crate::previews::records::{Records, parse_scope};
 
 /// The pull requests that a name fits, each with the positions of the patterns that say so. Most names fit one or none.
 pub(super) type PullRequests = BTreeMap<u64, BTreeSet<usize>>;
 
-/// One entry for the parameter, and one for each workflow with other patterns.
+/// One entry for each repository of the parameters, and one for each workflow with other patterns. Equal numbers under two entries
+/// are two pull requests.
 #[derive(Clone, Debug, Default)]
 pub struct PreviewPatterns(Vec<Patterns>);
 
 impl PreviewPatterns {
-    pub fn new(parameter: &Patterns, all: &[Records]) -> PreviewPatterns {
-        let mut known = vec![parameter.clone()];
+    pub fn new(parameters: &[OwnedPatterns], all: &[Records]) -> PreviewPatterns {
+        let mut known = Vec::from_iter(parameters.iter().map(|owned| owned.patterns.clone()));
         let scopes = BTreeSet::from_iter(all.iter().flat_map(|records| &records.previews).map(|record| &record.scope));
         for scope in scopes {
-            // A scope can end with a region. A preview reaches into every region, so that does not count.
-            let words = scope.split_once(" in ").map_or(scope.as_str(), |(words, _)| words);
-            if let Ok(patterns) = Patterns::from_parameter(words)
-                && known.iter().all(|other| other.words() != patterns.words())
+            // A preview reaches into every region, so that of the scope does not count.
+            if let Some((patterns, _)) = parse_scope(scope)
+                && !known.contains(&patterns)
             {
                 known.push(patterns);
             }

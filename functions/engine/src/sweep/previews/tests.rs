@@ -42,7 +42,7 @@ fn known(parameter: &str, workflows: &[&str]) -> PreviewPatterns {
     }
     let records = json!({"version": 1, "repository": {"id": 1, "name": "acme/shop"}, "nights": {}, "previews": previews});
     let records: Records = serde_json::from_value(records).unwrap();
-    PreviewPatterns::new(&Patterns::from_parameter(parameter).unwrap(), &[records])
+    PreviewPatterns::new(&[ebb_model::pull_request::OwnedPatterns::first(parameter, None).unwrap()], &[records])
 }
 
 /// The same pattern as the parameter, and as that of a workflow.
