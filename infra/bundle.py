@@ -13,14 +13,12 @@ from pathlib import Path
 
 from package import built_for
 from render import PARTS
-from source_commit import FILE as COMMIT_FILE
-from source_commit import source_commit
 
 HERE = Path(__file__).resolve().parent
 # What only a build needs.
-NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
-                 "protect_tag.py", "README.md", "render.py", "*.source.*", "teardown_machine.py", *PARTS)
-# The messages of the installer and of the command name pages of the docs, and the guide leaves the Action's inputs to its README.
+NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "github_subjects.py",
+                 "package.py", "policies", "protect_tag.py", "README.md", "render.py", "*.source.*", "teardown_machine.py", *PARTS)
+# The messages of the installer and of the command name pages of the docs, and the reference leaves the Action's inputs to its README.
 DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", ".github/actions/teardown/README.md", "infra/cdk/README.md")
 # The construct has to fit the template of its version.
 CONSTRUCT = ("infra/cdk/ebb.ts", "infra/cdk/app.ts")
@@ -48,8 +46,6 @@ exec "$command" "$@"
 
 def main(folder: Path, commands: list[Path]) -> None:
     shutil.copytree(HERE, folder / "infra", ignore=shutil.ignore_patterns(*NOT_INSTALLER))
-    if commit := source_commit():
-        (folder / COMMIT_FILE).write_text(f"{commit}\n")
     shutil.copytree(HERE.parent / "events", folder / "events")
     shutil.copytree(HERE.parent / "docs", folder / "docs")
     for name in (*DOCUMENTS, *CONSTRUCT):

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterator
 
 from aws import stop
+from limits import OTHER_REPOSITORIES, TRUST_POLICY
 from printed import configure
+from repositories import Repository, entries, overlap, patterns, repositories
 from topics import PARAMETERS as TOPICS
-from workflow import patterns
 
 Settings = dict[str, str]
 # The parameters of a wrong combination, and the reason with the way out.
@@ -44,8 +46,36 @@ def conflicts(values: Settings, installed: Settings) -> Iterator[Conflict]:
             "IAM cannot limit which stacks the repository's role names, so whoever can push a branch could delete every stack.\n"
             f"{fix}. Ebb may still delete the stacks of Previews.\n"
             "To have no role instead, add Repository= with no value.")
+    if entries(values):
+        yield from conflicts_of_repositories(values)
     if address and (own := [name for name in TOPICS if values.get(name)]):
         yield ("Mail", *own), (
             f"Mail={address} does not go with {' and '.join(own)}. Mail creates Ebb's own topics, so yours would get no message.\n"
             f"To use Ebb's topics, add {' '.join(f'{name}=' for name in own)} with no value.\n"
             "To use yours, add Mail= with no value, and subscribe the address to them.")
+
+
+def conflicts_of_repositories(values: Settings) -> Iterator[Conflict]:
+    names, found = ("OtherRepositories", "Repository", "Previews"), repositories(values)
+    if not values.get("Repository"):
+        yield names, ("OtherRepositories needs Repository, which creates the role. Name the first repository in Repository, and its stacks in\n"
+                      "Previews. To have no role, add OtherRepositories= with no value.")
+        return
+    for one, other in itertools.combinations(found, 2):
+        pairs = [pair for pair in itertools.product(one.patterns, other.patterns) if overlap(*pair)]
+        if one.name.lower() == other.name.lower():
+            yield names, f"{one.name} is named twice. Give it all its patterns in one place, separated by spaces."
+        elif pairs:
+            yield names, (
+                f"A stack can fit both {pairs[0][0]} of {one.name} and {pairs[0][1]} of {other.name}.\n"
+                "Every repository has a pull request 42, so a close in one would delete the other's open preview.\n"
+                "Give each pattern to one repository, and begin the names of its stacks with its own word. Previews has only those of Repository.")
+    if len(entries(values)) > OTHER_REPOSITORIES or trust_size(found) > TRUST_POLICY:
+        yield names, (
+            f"The trust policy of the role has no room for these {len(found)} repositories: IAM allows it {TRUST_POLICY} characters.\n"
+            "Give the others a role of your own, as docs/reference/pipelines.md says, or a second installation with APP=<name>.")
+
+
+def trust_size(found: list[Repository]) -> int:
+    """The characters of the trust policy in team.yaml, in the partition with the longest name. Each repository has four subjects."""
+    return 881 + sum(4 * len(one.name) + 2 * len(one.branch) + 98 for one in found)

@@ -19,12 +19,6 @@ x-console-statements:
     Action: states:ListExecutions
     Resource: [!Ref TeardownStateMachine, !Ref SweepStateMachine]
 
-x-console-variables: &console-variables
-  <<: *variables
-  EBB_TEARDOWN_MACHINE: !Ref TeardownStateMachine
-  EBB_SWEEP_MACHINE: !Ref SweepStateMachine
-  EBB_LOCK_KEEPER: !Ref LockKeeperFunction
-
 x-console-function: &console-function
   <<: *function
   Code: {S3Bucket: !Ref ArtifactBucket, S3Key: !Sub "${ArtifactPrefix}console-${Architecture}.zip"}
@@ -53,7 +47,7 @@ x-console: &console
       Description: Shows stacks and teardowns in the dashboard for viewers
       Environment:
         Variables:
-          <<: *console-variables
+          <<: *variables
           EBB_ENDPOINT: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console"
       Role: !GetAtt ConsoleRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref ConsoleLogs}
@@ -83,7 +77,7 @@ x-console: &console
       Description: Shows the same in the dashboard for operators, and does what its buttons say
       Environment:
         Variables:
-          <<: *console-variables
+          <<: *variables
           EBB_OPERATES: "true"
           EBB_ENDPOINT: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator"
       Role: !GetAtt OperatorRole.Arn
@@ -150,13 +144,16 @@ x-console: &console
       Description: Answers the queries of the command ebb, also about other accounts
       Environment:
         Variables:
-          <<: *console-variables
+          <<: *variables
           EBB_ENDPOINT: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
           EBB_HAS_RESULT_TOPIC: !If [HasResultTopic, "1", "0"]
           EBB_AT_ONCE: !Sub "${MaxConcurrency},${SweepConcurrency},${WorkerReservedConcurrency}"
-          # Not needed here. It makes room for the two above: the variables of a function have 4 KB, and long guardrails fill them.
+          # Not needed here. The variables of a function have 4 KB, and long guardrails fill them.
           EBB_DELETE_ROLE: ""
           EBB_REPOSITORY: !If [HasRepository, !Ref Repository, !Ref AWS::NoValue]
+          # The teams' workflows read this, so its name and its form must stay. It is here because cdkd can deploy Ebb, and then there
+          # is no output of CloudFormation. render.py fills in the sum, or removes the variable if the folder has no command.
+          EBB_COMMAND: !Sub "s3://${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64 {sha256}"
       Role: !GetAtt LockKeeperRole.Arn
       LoggingConfig: {LogFormat: JSON, LogGroup: !Ref QueryLogs}
 

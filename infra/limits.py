@@ -8,6 +8,8 @@ from aws import stop
 ROLE_NAME = 64
 # More never fit into the variables of a function, which is known before the build. variables.py counts exactly, and needs the template.
 TARGET_ROLES = 3350
+# IAM limits the trust policy of the role for GitHub to so many characters, which have room for about so many other repositories.
+TRUST_POLICY, OTHER_REPOSITORIES = 2048, 7
 # Step Functions runs at most so many items of an inline Map at the same time.
 MAP_CONCURRENCY = 40
 

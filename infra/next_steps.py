@@ -8,7 +8,7 @@ import shutil
 from pathlib import Path
 
 from printed import configure
-from workflow import patterns
+from repositories import patterns
 
 STEPS = (
     ("Check the installation, and let Ebb delete a small test stack", "doctor --teardown"),
@@ -28,10 +28,8 @@ def print_next_steps(app: str, region: str, release: Path | None, values: dict[s
     if release:
         program = "./ebb" if release.samefile(os.curdir) else shlex.quote(str(release / "ebb"))
     elif not shutil.which("ebb"):
-        print("\nInstall the command ebb:\n  make install")
+        print("\nInstall the command ebb, unless you only use the workflow:\n  make install")
     flags = f"--region {region}" + ("" if app == "ebb" else f" --app-name {app}")
     print()
-    if values.get("Repository"):
-        print("The first of these commands fails until the account has an OIDC provider for GitHub.")
     for effect, words in STEPS:
         print(f"{effect}:\n  {program} {words} {flags}")

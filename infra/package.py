@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Makes the folder that infra/deploy installs from.
 
-    package.py FOLDER 'DIRECTORY/{}' …     each DIRECTORY holds the functions, built for one architecture
+    package.py FOLDER [COMMAND 'DIRECTORY/{}' …]
 
-The folder gets {function}-{architecture}.zip, the state machines, the rendered templates, the list of dependencies,
+Each DIRECTORY holds the functions, built for one architecture. COMMAND is the `ebb` that the installation serves.
+
+The folder gets {function}-{architecture}.zip, the command, the state machines, the rendered templates, the list of dependencies,
 the upgrade steps of the changelog, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
 """
 import hashlib
@@ -59,7 +61,7 @@ def write_zip(path, program):
         archive.writestr(entry, program, compresslevel=1 if os.environ.get("EBB_PROFILE") == "dev" else 9)
 
 
-def main(folder, *patterns):
+def main(folder, command: str | None = None, *patterns):
     folder = pathlib.Path(folder)
     folder.mkdir(parents=True, exist_ok=True)
     own = {f"{function}-{architecture}.zip" for function in FUNCTIONS for architecture in ARCHITECTURES.values()}
@@ -71,6 +73,9 @@ def main(folder, *patterns):
         old.unlink()
     for pattern in patterns:
         pack(folder, pattern)
+    if command:
+        shutil.copy(command, folder / render.COMMAND)
+        print(f"  {render.COMMAND:24} {(folder / render.COMMAND).stat().st_size / 1e6:5.1f} MB")
     for definition in HERE.glob("*.asl.json"):
         shutil.copy(definition, folder)
     render.main(folder)

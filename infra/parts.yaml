@@ -226,6 +226,7 @@ x-function: &function
       EBB_ALLOW_STACKS: !Join [",", !Ref AllowStacks]
       # An empty one would take room from an installation whose variables fill Lambda's 4 KB.
       EBB_PREVIEWS: !If [HasPreviews, !Ref Previews, !Ref AWS::NoValue]
+      EBB_OTHER_REPOSITORIES: !If [HasOtherRepositories, !Join [",", !Ref OtherRepositories], !Ref AWS::NoValue]
       EBB_DENY_STACKS: !Join [",", !Ref DenyStacks]
       EBB_ALLOW_DELETE_RETAINED: !Join [",", !Ref AllowDeleteRetained]
       EBB_DENY_TYPES: !Join [",", !Ref DenyTypes]
@@ -388,6 +389,18 @@ x-function-statements:
       - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}"
       - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip"
       - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json"
+      - &command !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64"
+  # For a job that runs the installation's own command.
+  - &FindCommand
+    Sid: FindCommand
+    Effect: Allow
+    Action: lambda:GetFunctionConfiguration
+    Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+  - &DownloadCommand
+    Sid: DownloadCommand
+    Effect: Allow
+    Action: s3:GetObject
+    Resource: *command
 
 x-function-policies:
   # For planner, lock-keeper and finalizer.

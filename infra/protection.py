@@ -9,6 +9,8 @@ from invoke import Json, invoke
 
 # How many stacks a line of protected stacks names. Those that have lost their protection are all named.
 MOST = 30
+# These parameters only allow stacks. No one has chosen to protect a stack that they leave out.
+ONLY_ALLOW = ("AllowStacks", "AllowedRegions")
 
 
 def print_protection(app: str, before: dict[str, str]) -> None:
@@ -42,11 +44,16 @@ def ask(app: str, fields: Json) -> Json:
 
 def described(answer: Json) -> str:
     stacks = answer["stacks"]
-    protected = [one for one in stacks if one["protectedBy"]]
+    protected = [one for one in stacks if one["protectedBy"] not in (None, *ONLY_ALLOW)]
+    not_allowed = [one for one in stacks if one["protectedBy"] in ONLY_ALLOW]
     place = f"s3://{answer['bucket']}/{answer['prefix']}/"
     lines = [f"Protected: {len(protected)} of today's {len(stacks)} stacks in {place}" if stacks else f"There are no stacks in {place} yet."]
-    lines += listed(stacks, "protectedBy", MOST)
-    if lost := listed(stacks, "noLongerProtectedBy", len(stacks)):
+    lines += listed(protected, "protectedBy", MOST)
+    if not_allowed:
+        lines += [f"Not allowed: {len(not_allowed)}", *listed(not_allowed, "protectedBy", MOST)]
+    if allowed := listed([one for one in stacks if one["noLongerProtectedBy"] in ONLY_ALLOW], "noLongerProtectedBy", len(stacks)):
+        lines += ["NOW ALLOWED, so Ebb may delete them:", *allowed]
+    if lost := listed([one for one in stacks if one["noLongerProtectedBy"] not in ONLY_ALLOW], "noLongerProtectedBy", len(stacks)):
         lines += ["NO LONGER PROTECTED, because a new value replaces the old one:", *lost]
     if answer["paused"]:
         lines.append("Ebb is paused, so it deletes no stack now.")

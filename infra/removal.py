@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from typing import Any, NamedTuple
 
 from aws import AwsError, aws, existing_resources, outputs, parameters, stop
+from repositories import repositories
 
 Json = dict[str, Any]
 KINDS = ("Role", "User", "Group")
@@ -144,7 +145,7 @@ def what_stays(stack: Json) -> list[str]:
         lines.append(f"These schedules stay, and can start nothing any more: {', '.join(others)}.")
     if topics := sorted({values.get(name, "") for name in ("ResultTopicArn", "AlarmTopicArn")} - {""}):
         lines.append(f"Your topics stay, with their subscriptions: {', '.join(topics)}.")
-    if repository := values.get("Repository", "").partition(":")[0]:
+    if repository := " and in ".join(one.name for one in repositories(values) if one.name):
         lines.append(f"The workflow in {repository} stays, and fails without its role. Remove it. The account's OIDC provider for GitHub stays, too.")
     if values.get("AllowedTargetRoles"):
         lines.append("Target roles stay. Remove each, signed in to its account and region:\n  infra/undeploy ebb-target")

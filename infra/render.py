@@ -2,25 +2,29 @@
 """Renders the CloudFormation templates from the sources beside this file: template.source.yaml, target-role.source.yaml.
 
     render.py               writes template.yaml, target-role.yaml, teardown.asl.json and interface.json beside this file
-    render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json
+    render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json, which serve the command in DIRECTORY
 
 The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
 lists the actions that deletes need. Each of its inner lists becomes a managed policy of the worker or of a delete role.
 protect_tag.py adds the Deny for resources with the protect tag.
 """
 import copy
+import hashlib
 import json
 import pathlib
 import sys
 
 import yaml
 
+import github_subjects
 import protect_tag
 import teardown_machine
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "schedules.yaml", "console.yaml", "team.yaml")
 INTERFACE = "interface.json"
+# The `ebb` that the installation serves to the jobs on GitHub.
+COMMAND = "ebb-linux-x86_64"
 # Each template, and the role in it that deletes resources without a delete role.
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
 # The logical IDs and names of the target role's first policies have these words, which say nothing about their actions. With other
@@ -54,8 +58,8 @@ def function(loader, name, node):
 Loader.add_multi_constructor("!", function)
 
 
-def render(name):
-    """A template as data, made from its source."""
+def render(name, command_sum: str | None = None):
+    """A template as data, made from its source. `command_sum` is the SHA-256 of the command that it serves."""
     text = "".join((HERE / source).read_text() for source in (*PARTS, source_of(name)))
     template = {key: value for key, value in yaml.load(text, Loader).items() if not key.startswith("x-")}
     template["Conditions"] |= protect_tag.conditions()
@@ -78,7 +82,16 @@ def render(name):
         role["Properties"]["Policies"].append({"PolicyName": "keep-protected", "PolicyDocument": protect_tag.for_delete_role(allowed)})
     if name == "target-role.yaml":
         name_target_policies(resources)
+    else:
+        github_subjects.fill_in(template)
+        serve_command(resources["QueryFunction"]["Properties"]["Environment"]["Variables"], command_sum)
     return template
+
+
+def serve_command(variables: dict, command_sum: str | None) -> None:
+    served = variables.pop("EBB_COMMAND")
+    if command_sum:
+        variables["EBB_COMMAND"] = {"Fn::Sub": served["Fn::Sub"].replace("{sha256}", command_sum)}
 
 
 def source_of(name: str) -> str:
@@ -142,8 +155,10 @@ def main(directory=None):
         return
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)
+    command = directory / COMMAND
+    command_sum = hashlib.sha256(command.read_bytes()).hexdigest() if command.exists() else None
     for name in ROLES:
-        (directory / name).with_suffix(".json").write_text(json.dumps(render(name), indent=1))
+        (directory / name).with_suffix(".json").write_text(json.dumps(render(name, command_sum), indent=1))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Checks the schedule of Ebb's parameters, and says what it will delete. The installed app answers, so the rules exist once."""
+"""Checks the schedules against Ebb's parameters, and says what they will delete. The installed app answers, so the rules exist once."""
 
 from __future__ import annotations
 
@@ -76,6 +76,21 @@ def print_preview(app: str, installed: Settings, given: Settings) -> None:
         print(f"\nThe schedule was not checked: {why}")
         return
     print("", *reply["answer"]["lines"] if "answer" in reply else [f"Warning: {reply['error']['message']}"], sep="\n")
+
+
+def print_refused_schedules(app: str, installed: Settings, given: Settings) -> None:
+    """Names the schedules that Ebb will refuse with its new parameters. Without Mail, nothing else would tell anyone."""
+    if not installed or (installed | given).get("Paused") == "true" or changes(installed, given) <= set(NAMES):
+        return
+    try:
+        reply = query(app, {"question": "schedules"})
+    except NoAnswer as why:
+        reply = {"error": {"message": str(why)}}
+    if "error" in reply:
+        print(f"\nThe schedules were not checked: {reply['error']['message']}")
+    for one in reply.get("answer", {}).get("schedules", []):
+        if one["enabled"] and one.get("problem"):
+            print(f"\nWarning: Ebb will refuse the schedule {one['name']}: {one['problem']}")
 
 
 def running_sweeps(app: str) -> list[str]:

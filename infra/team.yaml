@@ -1,14 +1,6 @@
 # What the parameters Repository and Mail create. render.py reads this file after parts.yaml, and template.source.yaml inserts its
 # resources.
 
-x-repository: &repository
-  Owner: !Select [0, !Split ["/", !Ref Repository]]
-  # The added text gives each list its second item, also while the parameter is empty or has no branch.
-  Name: !Select [1, !Split ["/", !Join ["", [!Select [0, !Split [":", !Ref Repository]], "/"]]]]
-
-x-branch: &branch
-  Branch: !Select [1, !Split [":", !Join ["", [!Ref Repository, ":main"]]]]
-
 x-github-provider: &github-provider !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:oidc-provider/token.actions.githubusercontent.com"
 
 x-github-trust: &github-trust
@@ -29,7 +21,9 @@ x-team: &team
       <<: *role
       RoleName: !Sub "${AWS::StackName}-${AWS::Region}-github"
       Description: A workflow on GitHub runs ebb previews with this role
-      MaxSessionDuration: 3600
+      # The longest job on GitHub's runners.
+      MaxSessionDuration: 21600
+      # github_subjects.py fills in the subjects of each repository.
       # The subjects of newer repositories have IDs, which the template cannot know: https://docs.github.com/en/actions/reference/security/oidc
       # A * also matches colons, so the customized subject of another repository of the owner could match with a branch such as x/shop@1.
       # GitHub escapes the colons in values, and StringNotLike refuses each subject with one more. That confines the wildcards to the IDs.
@@ -41,9 +35,7 @@ x-team: &team
             Condition:
               StringEquals: *github-audience
               StringLike:
-                token.actions.githubusercontent.com:sub:
-                  - !Sub ["repo:${Owner}/${Name}:pull_request", *repository]
-                  - !Sub ["repo:${Owner}@*/${Name}@*:pull_request", *repository]
+                token.actions.githubusercontent.com:sub: pull_request
               StringNotLike:
                 token.actions.githubusercontent.com:sub: "repo:*:*:pull_request"
           - <<: *github-trust
@@ -51,9 +43,7 @@ x-team: &team
             Condition:
               StringEquals: *github-audience
               StringLike:
-                token.actions.githubusercontent.com:sub:
-                  - !Sub ["repo:${Owner}/${Name}:ref:refs/heads/${Branch}", {<<: [*repository, *branch]}]
-                  - !Sub ["repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}", {<<: [*repository, *branch]}]
+                token.actions.githubusercontent.com:sub: ref:refs/heads/${Branch}
               StringNotLike:
                 token.actions.githubusercontent.com:sub: "repo:*:*:ref:*"
       Policies:
@@ -73,6 +63,8 @@ x-team: &team
                 Effect: Allow
                 Action: lambda:InvokeFunction
                 Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+              - *FindCommand
+              - *DownloadCommand
 
   ResultTopic:
     Type: AWS::SNS::Topic

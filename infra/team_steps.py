@@ -1,4 +1,4 @@
-"""What a team still has to do after it has set Previews, Repository or Mail: the workflow, and the steps that apply."""
+"""What a team still has to do after it has set its repositories or Mail: the workflows, and the steps that apply."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ import textwrap
 from dataclasses import dataclass
 
 from aws import AwsError, aws
+from github_provider import provider_steps
 from printed import command, configure
-from source_commit import source_commit
+from repositories import Repository, entries, repositories
+from target_roles import named_roles, role_patterns
 from variables import partition_of
-from workflow import COMMIT, OWNER, ROLE_SECRET, patterns, workflow
+from workflow import ROLE_SECRET, workflow
 
-PARAMETERS = ("Previews", "Repository", "Mail")
-PROVIDER, AUDIENCE = "token.actions.githubusercontent.com", "sts.amazonaws.com"
 # The filter of the subscription in team.yaml. SNS refuses to subscribe an address again with another one.
 FILTER = {"kind": ["attention", "notice", "swept"]}
 GUIDE = "docs/guide/pipelines.md"
@@ -24,59 +24,60 @@ class Installation:
     app: str
     account: str
     region: str
-    # Its parameters before the command, which are empty at a first installation, and its parameters and outputs now.
+    # Its parameters before the command, which are empty at a first installation, and its parameters now.
     before: dict[str, str]
     values: dict[str, str]
-    outputs: dict[str, str]
 
     def arn(self, service: str, region: str, resource: str) -> str:
         return f"arn:{partition_of(self.region)}:{service}:{region}:{self.account}:{resource}"
 
-
-def has_changed(before: dict[str, str], after: dict[str, str]) -> bool:
-    return any(before.get(name, "") != after.get(name, "") for name in PARAMETERS)
-
-
-def print_after_deployment(ebb: Installation) -> None:
-    """The workflow would bury what an ordinary update has to say."""
-    if has_changed(ebb.before, ebb.values):
-        print_team_steps(ebb)
-    elif ebb.values.get("Previews"):
-        print(f"Print the GitHub workflow, with this version of its action:{configure(ebb.app, {})}")
+    def workflows(self, values: dict[str, str]) -> dict[Repository, str]:
+        """The workflow that these parameters give each repository."""
+        accounts = list(dict.fromkeys([self.account, *(role.split(":")[4] for role in named_roles(values))]))
+        role = self.arn("iam", "", f"role/{self.app}-{self.region}-github") if values.get("Repository") else None
+        return {one: workflow(self.app, self.region, one.patterns, role=role, accounts=accounts) for one in repositories(values)}
 
 
-def print_team_steps(ebb: Installation, *, has_this_protocol: bool = True) -> None:
+def print_changes(ebb: Installation) -> None:
+    """Prints only the workflows that have changed, which would otherwise bury what an ordinary update has to say."""
+    before, after = ebb.workflows(ebb.before), ebb.workflows(ebb.values)
+    for name in sorted({one.name for one in before} - {one.name for one in after} - {""}):
+        print(f"\n{name} can no longer assume Ebb's role, so remove its workflow. If it should have stayed, name it in OtherRepositories.")
+    changed = {repository: text for repository, text in after.items() if before.get(repository) != text}
+    if changed or ebb.before.get("Mail", "") != ebb.values.get("Mail", ""):
+        print_steps(ebb, changed)
+
+
+def print_team_steps(ebb: Installation) -> None:
+    print_steps(ebb, ebb.workflows(ebb.values))
+
+
+def print_steps(ebb: Installation, workflows: dict[Repository, str]) -> None:
     """The parameters are set by now, so a question that AWS does not answer does not fail the command."""
-    steps = [*provider_steps(ebb), *mail_steps(ebb)]
-    if previews := " ".join(patterns(ebb.values.get("Previews", ""))):
-        repository, _, branch = ebb.values.get("Repository", "").partition(":")
-        owner, commit = repository.partition("/")[0] or None, source_commit() if has_this_protocol else None
-        text = workflow(ebb.app, ebb.region, previews, role=ebb.outputs.get("GitHubRoleArn"), owner=owner, commit=commit)
-        print(f"\nThis GitHub workflow deletes the preview of each closed pull request. It begins as a dry run:\n\n{text}", end="")
-        steps += [*([] if repository else [own_role_step(ebb)]), copy_step(owner, commit), *workflow_steps(repository, branch or "main")]
+    has_role = bool(ebb.values.get("Repository"))
+    steps = [*(provider_steps(ebb.account, ebb.region) if has_role else []), *mail_steps(ebb)]
+    for repository, text in workflows.items():
+        whose = f" of {repository.name}" if repository.name else ""
+        print(f"\nThis GitHub workflow deletes the preview of each closed pull request{whose}. It begins as a dry run:\n\n{text}", end="")
+    if workflows:
+        print_reach(ebb)
+        steps += [*([] if has_role else [own_role_step(ebb)]), *workflow_steps(list(workflows))]
     if steps:
         print("\nThese steps remain. Skip those that you have done:\n")
     for number, step in enumerate(steps, 1):
         print(f"{number}. {textwrap.indent(step, '   ').lstrip()}")
 
 
-def provider_steps(ebb: Installation) -> list[str]:
-    """An account has one provider for all its roles, so Ebb's stack cannot own it."""
-    if not ebb.values.get("Repository"):
-        return []
-    provider = ("--open-id-connect-provider-arn", ebb.arn("iam", "", f"oidc-provider/{PROVIDER}"))
-    create = command("ebb", "aws", "iam", "create-open-id-connect-provider", "--url", f"https://{PROVIDER}", "--client-id-list", AUDIENCE)
-    try:
-        audiences = aws("iam", "get-open-id-connect-provider", *provider).get("ClientIDList", [])
-    except AwsError as error:
-        if "(NoSuchEntity)" in str(error):
-            return [f"Let GitHub sign in to this account, which has no OIDC provider for it:{create}"]
-        why = "You may not call iam:GetOpenIDConnectProvider" if "(AccessDenied" in str(error) else "IAM did not answer"
-        return [f"{why}, so Ebb cannot tell whether this account has an OIDC provider for GitHub.\nIf it has none, create it:{create}"]
-    if AUDIENCE in audiences:
-        return []
-    return [f"Add the audience {AUDIENCE} to this account's OIDC provider for GitHub:"
-            + command("ebb", "aws", "iam", "add-client-id-to-open-id-connect-provider", *provider, "--client-id", AUDIENCE)]
+def print_reach(ebb: Installation) -> None:
+    """Says what the workflows leave out, and what they must not take in."""
+    if ebb.values.get("Repository") and not entries(ebb.values):
+        print("\nThat repository's pull requests decide about all stacks of Previews. Give another repository its own patterns instead:"
+              + configure(ebb.app, {"OtherRepositories": "acme/blog=Blog-pr-{number}-*"}))
+    if role_patterns(ebb.values):
+        print("\nA workflow deletes only in the accounts that it names, and AllowedTargetRoles has a wildcard. If previews run in such an\n"
+              f"account, add it to the command, as in `--account {ebb.account},210987654321`.")
+    if named_roles(ebb.values) or role_patterns(ebb.values):
+        print("\nIf the target roles ask for an external ID, give the workflow's last step the variable EBB_EXTERNAL_ID.")
 
 
 def mail_steps(ebb: Installation) -> list[str]:
@@ -113,21 +114,11 @@ def own_role_step(ebb: Installation) -> str:
             "Or let Ebb create the role, by setting the parameter Repository=<owner>/<name>.")
 
 
-def copy_step(owner: str | None, commit: str | None) -> str:
-    """GitHub runs an action only from a repository. A built version is none."""
-    copy = f"{owner or OWNER}/ebb"
-    unknown = [*([] if owner else [f"{OWNER} with the copy's owner"]), *([] if commit else [f"{COMMIT} with the commit of the installed version"])]
-    return (f"Put a copy of Ebb on GitHub, from which the workflow takes its action. Create the empty repository {copy},\n"
-            "and run this in a clone of Ebb:\n"
-            f"  git push https://github.com/{copy}.git {commit or COMMIT}:refs/heads/main\n"
-            + (f"Here and in the workflow, replace {', and '.join(unknown)}.\n" if unknown else "")
-            + "If the copy is private, let your other repositories use it: Settings > Actions > General > Access.")
-
-
-def workflow_steps(repository: str, branch: str) -> list[str]:
-    place = f"on the branch {branch} of {repository}. That must be its default branch" if repository else "on your repository's default branch"
+def workflow_steps(found: list[Repository]) -> list[str]:
+    places = [f"on the branch {one.branch} of {one.name}. That must be its default branch" if one.name else "on your repository's default branch"
+              for one in found]
     return [
-        f"Save the workflow as .github/workflows/previews.yml {place}.",
+        *(f"Save the workflow as .github/workflows/previews.yml {place}." for place in places),
         ("Give the workflow that deploys previews the line `concurrency: preview-${{ github.event.number }}`, and do not run it\n"
          f"for `closed`. Let it deploy all stacks of a preview each time. {GUIDE} says why."),
         "Run the new workflow by hand, in GitHub's tab Actions. Its summary says what would happen to each preview.",

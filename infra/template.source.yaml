@@ -9,7 +9,7 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {default: Previews of pull requests and mails}
-        Parameters: [Previews, Repository, Mail]
+        Parameters: [Previews, Repository, OtherRepositories, Mail]
       - Label: {default: Where cdkd stores its state}
         Parameters: [StateBucket, Prefix, IgnorePrefixes]
       - Label: {default: Guardrails - no request can override them}
@@ -33,7 +33,7 @@ Parameters:
   Previews:
     Type: String
     Description: >-
-      The stacks of your pull requests, for example Shop-pr-{number}-*. Separate several patterns with commas or spaces; * and ? are wildcards.
+      The stacks of one repository's pull requests, for example Shop-pr-{number}-*. Separate several patterns with commas or spaces; * and ? are wildcards.
       Ebb may delete these stacks, and on request their retained data, beside what AllowStacks and AllowDeleteRetained name. DenyStacks, keeps and
       the protect tag still win. This parameter deletes nothing by itself. It is the default of ebb previews.
     Default: ""
@@ -49,9 +49,24 @@ Parameters:
       creates a role for its pull requests and its branch main; for another default branch, write acme/shop:trunk. Whoever can push a branch
       there can delete all that Ebb may, so it is refused while AllowStacks is *. If this is empty, the template creates no role.
     Default: ""
-    # The trust policy has this text, so it must not contain a wildcard or a policy variable.
-    AllowedPattern: ^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/[A-Za-z0-9._-]{1,100}(:[A-Za-z0-9._/+-]{1,100})?$
-    ConstraintDescription: owner/name such as acme/shop, or owner/name:branch such as acme/shop:trunk
+    # The trust policy has this text, so it must not contain a wildcard or a policy variable. No token has a name that ends with .git,
+    # or a branch that begins with refs/ or that git refuses.
+    AllowedPattern: '^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/(?!\.\.?(?:[:=]|$))[A-Za-z0-9._-]{1,100}(?<!\.[Gg][Ii][Tt])(:(?!refs/|[./-]|[^=]*(\.\.|/[./]))[A-Za-z0-9._/+-]{1,100}(?<![./]))?$'
+    ConstraintDescription: >-
+      owner/name such as acme/shop, without .git, or owner/name:branch such as acme/shop:trunk, without refs/heads/. Name a second repository in
+      OtherRepositories
+  OtherRepositories:
+    Type: CommaDelimitedList
+    Description: >-
+      Up to seven more repositories, each with the stacks of its pull requests, for example acme/blog=Blog-pr-{number}-*. Separate repositories
+      with commas, and the patterns of one with spaces. They count like Repository and Previews, and share that role. No stack may fit the
+      patterns of two repositories.
+    Default: ""
+    # It has the rules of Repository and of Previews.
+    AllowedPattern: '^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/(?!\.\.?(?:[:=]|$))[A-Za-z0-9._-]{1,100}(?<!\.[Gg][Ii][Tt])(:(?!refs/|[./-]|[^=]*(\.\.|/[./]))[A-Za-z0-9._/+-]{1,100}(?<![./]))?=[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?( +[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?)*$'
+    ConstraintDescription: >-
+      entries such as acme/blog=Blog-pr-{number} Blog-pr-{number}-*,acme/docs:trunk=Docs-{number}-*, with commas between the repositories and
+      spaces between the patterns of one. The rules of Repository and Previews apply
   Mail:
     Type: String
     Description: >-
@@ -368,6 +383,7 @@ Conditions:
   TakesRequestsByEvent: !Or [!Condition HasEventOrganization, !Condition HasEventAccounts]
   HasPreviews: !Not [!Equals [!Ref Previews, ""]]
   HasRepository: !Not [!Equals [!Ref Repository, ""]]
+  HasOtherRepositories: !Not [!Equals [!Join ["", !Ref OtherRepositories], ""]]
   HasMail: !Not [!Equals [!Ref Mail, ""]]
   HasResultTopic: !Or [!Condition HasMail, !Not [!Equals [!Ref ResultTopicArn, ""]]]
   HasAlarmTopic: !Or [!Condition HasMail, !Not [!Equals [!Ref AlarmTopicArn, ""]]]
@@ -1027,6 +1043,8 @@ Resources:
             Effect: Allow
             Action: lambda:InvokeFunction
             Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+          - *FindCommand
+          - *DownloadCommand
           - *ManageSchedules
           - *PassScheduleRole
           # `ebb doctor` makes these calls with the rights of its caller.
@@ -1149,7 +1167,7 @@ Outputs:
     Value: !Ref PipelinePolicy
   GitHubRoleArn:
     Condition: HasRepository
-    Description: The role that the workflow of Repository assumes. It exists only with that parameter
+    Description: The role that the workflows of Repository and OtherRepositories assume. It exists only with Repository
     Value: !GetAtt GitHubRole.Arn
   SegmentStateMachineArn:
     Description: The state machine that continues a long teardown, or one that has waited for its lock. Only a teardown starts it

@@ -10,6 +10,7 @@ Metadata:
       Parameters:
       - Previews
       - Repository
+      - OtherRepositories
       - Mail
     - Label:
         default: Where cdkd stores its state
@@ -78,9 +79,9 @@ Metadata:
 Parameters:
   Previews:
     Type: String
-    Description: The stacks of your pull requests, for example Shop-pr-{number}-*. Separate several patterns with commas or spaces; * and ? are wildcards. Ebb may
-      delete these stacks, and on request their retained data, beside what AllowStacks and AllowDeleteRetained name. DenyStacks, keeps and the protect tag still win.
-      This parameter deletes nothing by itself. It is the default of ebb previews.
+    Description: The stacks of one repository's pull requests, for example Shop-pr-{number}-*. Separate several patterns with commas or spaces; * and ? are wildcards.
+      Ebb may delete these stacks, and on request their retained data, beside what AllowStacks and AllowDeleteRetained name. DenyStacks, keeps and the protect tag
+      still win. This parameter deletes nothing by itself. It is the default of ebb previews.
     Default: ''
     AllowedPattern: ^$|^ *[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?([ ,]+[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?)*
       *$
@@ -92,8 +93,18 @@ Parameters:
       a role for its pull requests and its branch main; for another default branch, write acme/shop:trunk. Whoever can push a branch there can delete all that Ebb
       may, so it is refused while AllowStacks is *. If this is empty, the template creates no role.
     Default: ''
-    AllowedPattern: ^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/[A-Za-z0-9._-]{1,100}(:[A-Za-z0-9._/+-]{1,100})?$
-    ConstraintDescription: owner/name such as acme/shop, or owner/name:branch such as acme/shop:trunk
+    AllowedPattern: ^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/(?!\.\.?(?:[:=]|$))[A-Za-z0-9._-]{1,100}(?<!\.[Gg][Ii][Tt])(:(?!refs/|[./-]|[^=]*(\.\.|/[./]))[A-Za-z0-9._/+-]{1,100}(?<![./]))?$
+    ConstraintDescription: owner/name such as acme/shop, without .git, or owner/name:branch such as acme/shop:trunk, without refs/heads/. Name a second repository
+      in OtherRepositories
+  OtherRepositories:
+    Type: CommaDelimitedList
+    Description: Up to seven more repositories, each with the stacks of its pull requests, for example acme/blog=Blog-pr-{number}-*. Separate repositories with commas,
+      and the patterns of one with spaces. They count like Repository and Previews, and share that role. No stack may fit the patterns of two repositories.
+    Default: ''
+    AllowedPattern: ^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/(?!\.\.?(?:[:=]|$))[A-Za-z0-9._-]{1,100}(?<!\.[Gg][Ii][Tt])(:(?!refs/|[./-]|[^=]*(\.\.|/[./]))[A-Za-z0-9._/+-]{1,100}(?<![./]))?=[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?(
+      +[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?)*$
+    ConstraintDescription: entries such as acme/blog=Blog-pr-{number} Blog-pr-{number}-*,acme/docs:trunk=Docs-{number}-*, with commas between the repositories and
+      spaces between the patterns of one. The rules of Repository and Previews apply
   Mail:
     Type: String
     Description: The email address that gets Ebb's alarms, and a mail when something needs attention or a schedule announces or deletes stacks. The template creates
@@ -516,6 +527,13 @@ Conditions:
     - Fn::Equals:
       - Ref: Repository
       - ''
+  HasOtherRepositories:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Join:
+        - ''
+        - Ref: OtherRepositories
+      - ''
   HasMail:
     Fn::Not:
     - Fn::Equals:
@@ -610,6 +628,101 @@ Conditions:
                       - - Ref: ProtectTag
                         - ==
         - 'TRUE'
+  HasOtherRepository1:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 0
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ','
+            - Ref: OtherRepositories
+      - ''
+  HasOtherRepository2:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 1
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ','
+      - ''
+  HasOtherRepository3:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 2
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ',,'
+      - ''
+  HasOtherRepository4:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 3
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ',,,'
+      - ''
+  HasOtherRepository5:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 4
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ',,,,'
+      - ''
+  HasOtherRepository6:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 5
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ',,,,,'
+      - ''
+  HasOtherRepository7:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Select:
+        - 6
+        - Fn::Split:
+          - ','
+          - Fn::Join:
+            - ''
+            - - Fn::Join:
+                - ','
+                - Ref: OtherRepositories
+              - ',,,,,,'
+      - ''
 Resources:
   GitHubRole:
     Type: AWS::IAM::Role
@@ -623,7 +736,7 @@ Resources:
       RoleName:
         Fn::Sub: ${AWS::StackName}-${AWS::Region}-github
       Description: A workflow on GitHub runs ebb previews with this role
-      MaxSessionDuration: 3600
+      MaxSessionDuration: 21600
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -645,7 +758,11 @@ Resources:
                     - 0
                     - Fn::Split:
                       - /
-                      - Ref: Repository
+                      - Fn::Select:
+                        - 0
+                        - Fn::Split:
+                          - ':'
+                          - Ref: Repository
                   Name:
                     Fn::Select:
                     - 1
@@ -666,7 +783,11 @@ Resources:
                     - 0
                     - Fn::Split:
                       - /
-                      - Ref: Repository
+                      - Fn::Select:
+                        - 0
+                        - Fn::Split:
+                          - ':'
+                          - Ref: Repository
                   Name:
                     Fn::Select:
                     - 1
@@ -680,6 +801,750 @@ Resources:
                               - ':'
                               - Ref: Repository
                           - /
+              - Fn::If:
+                - HasOtherRepository1
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 0
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository1
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 0
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository2
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 1
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ','
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository2
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 1
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ','
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository3
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 2
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository3
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 2
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository4
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 3
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository4
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 3
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository5
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 4
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository5
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 4
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository6
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 5
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository6
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 5
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository7
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 6
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,,'
+                            - /
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository7
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:pull_request
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 6
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,,'
+                            - /
+                - Ref: AWS::NoValue
             StringNotLike:
               token.actions.githubusercontent.com:sub: repo:*:*:pull_request
         - Effect: Allow
@@ -695,21 +1560,16 @@ Resources:
               token.actions.githubusercontent.com:sub:
               - Fn::Sub:
                 - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
-                - Branch:
-                    Fn::Select:
-                    - 1
-                    - Fn::Split:
-                      - ':'
-                      - Fn::Join:
-                        - ''
-                        - - Ref: Repository
-                          - :main
-                  Owner:
+                - Owner:
                     Fn::Select:
                     - 0
                     - Fn::Split:
                       - /
-                      - Ref: Repository
+                      - Fn::Select:
+                        - 0
+                        - Fn::Split:
+                          - ':'
+                          - Ref: Repository
                   Name:
                     Fn::Select:
                     - 1
@@ -723,23 +1583,27 @@ Resources:
                               - ':'
                               - Ref: Repository
                           - /
+                  Branch:
+                    Fn::Select:
+                    - 1
+                    - Fn::Split:
+                      - ':'
+                      - Fn::Join:
+                        - ''
+                        - - Ref: Repository
+                          - :main
               - Fn::Sub:
                 - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
-                - Branch:
-                    Fn::Select:
-                    - 1
-                    - Fn::Split:
-                      - ':'
-                      - Fn::Join:
-                        - ''
-                        - - Ref: Repository
-                          - :main
-                  Owner:
+                - Owner:
                     Fn::Select:
                     - 0
                     - Fn::Split:
                       - /
-                      - Ref: Repository
+                      - Fn::Select:
+                        - 0
+                        - Fn::Split:
+                          - ':'
+                          - Ref: Repository
                   Name:
                     Fn::Select:
                     - 1
@@ -753,6 +1617,1061 @@ Resources:
                               - ':'
                               - Ref: Repository
                           - /
+                  Branch:
+                    Fn::Select:
+                    - 1
+                    - Fn::Split:
+                      - ':'
+                      - Fn::Join:
+                        - ''
+                        - - Ref: Repository
+                          - :main
+              - Fn::If:
+                - HasOtherRepository1
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 0
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository1
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 0
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ','
+                                      - Ref: OtherRepositories
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository2
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 1
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ','
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository2
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 1
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ','
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 1
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ','
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository3
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 2
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository3
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 2
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 2
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository4
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 3
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository4
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 3
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 3
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository5
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 4
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository5
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 4
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 4
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository6
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 5
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository6
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 5
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 5
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository7
+                - Fn::Sub:
+                  - repo:${Owner}/${Name}:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 6
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                            - :main
+                - Ref: AWS::NoValue
+              - Fn::If:
+                - HasOtherRepository7
+                - Fn::Sub:
+                  - repo:${Owner}@*/${Name}@*:ref:refs/heads/${Branch}
+                  - Owner:
+                      Fn::Select:
+                      - 0
+                      - Fn::Split:
+                        - /
+                        - Fn::Select:
+                          - 0
+                          - Fn::Split:
+                            - ':'
+                            - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                    Name:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - /
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - ':'
+                                - Fn::Select:
+                                  - 0
+                                  - Fn::Split:
+                                    - '='
+                                    - Fn::Select:
+                                      - 6
+                                      - Fn::Split:
+                                        - ','
+                                        - Fn::Join:
+                                          - ''
+                                          - - Fn::Join:
+                                              - ','
+                                              - Ref: OtherRepositories
+                                            - ',,,,,,'
+                            - /
+                    Branch:
+                      Fn::Select:
+                      - 1
+                      - Fn::Split:
+                        - ':'
+                        - Fn::Join:
+                          - ''
+                          - - Fn::Select:
+                              - 0
+                              - Fn::Split:
+                                - '='
+                                - Fn::Select:
+                                  - 6
+                                  - Fn::Split:
+                                    - ','
+                                    - Fn::Join:
+                                      - ''
+                                      - - Fn::Join:
+                                          - ','
+                                          - Ref: OtherRepositories
+                                        - ',,,,,,'
+                            - :main
+                - Ref: AWS::NoValue
             StringNotLike:
               token.actions.githubusercontent.com:sub: repo:*:*:ref:*
       Policies:
@@ -775,6 +2694,16 @@ Resources:
             Action: lambda:InvokeFunction
             Resource:
               Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+          - Sid: FindCommand
+            Effect: Allow
+            Action: lambda:GetFunctionConfiguration
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+          - Sid: DownloadCommand
+            Effect: Allow
+            Action: s3:GetObject
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
   ResultTopic:
     Type: AWS::SNS::Topic
     Condition: HasMail
@@ -921,6 +2850,13 @@ Resources:
             - HasPreviews
             - Ref: Previews
             - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
+            - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
             - ','
@@ -968,12 +2904,6 @@ Resources:
             - '0'
           EBB_DELETE_ROLE:
             Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
-          EBB_TEARDOWN_MACHINE:
-            Ref: TeardownStateMachine
-          EBB_SWEEP_MACHINE:
-            Ref: SweepStateMachine
-          EBB_LOCK_KEEPER:
-            Ref: LockKeeperFunction
           EBB_ENDPOINT:
             Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
       Code:
@@ -1139,6 +3069,13 @@ Resources:
             - HasPreviews
             - Ref: Previews
             - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
+            - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
             - ','
@@ -1186,12 +3123,6 @@ Resources:
             - '0'
           EBB_DELETE_ROLE:
             Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
-          EBB_TEARDOWN_MACHINE:
-            Ref: TeardownStateMachine
-          EBB_SWEEP_MACHINE:
-            Ref: SweepStateMachine
-          EBB_LOCK_KEEPER:
-            Ref: LockKeeperFunction
           EBB_OPERATES: 'true'
           EBB_ENDPOINT:
             Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
@@ -1413,6 +3344,13 @@ Resources:
             - HasPreviews
             - Ref: Previews
             - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
+            - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
             - ','
@@ -1459,12 +3397,6 @@ Resources:
             - '1'
             - '0'
           EBB_DELETE_ROLE: ''
-          EBB_TEARDOWN_MACHINE:
-            Ref: TeardownStateMachine
-          EBB_SWEEP_MACHINE:
-            Ref: SweepStateMachine
-          EBB_LOCK_KEEPER:
-            Ref: LockKeeperFunction
           EBB_ENDPOINT:
             Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
           EBB_HAS_RESULT_TOPIC:
@@ -1626,6 +3558,13 @@ Resources:
             Fn::If:
             - HasPreviews
             - Ref: Previews
+            - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
             - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
@@ -1881,6 +3820,13 @@ Resources:
             Fn::If:
             - HasPreviews
             - Ref: Previews
+            - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
             - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
@@ -2259,6 +4205,13 @@ Resources:
             - HasPreviews
             - Ref: Previews
             - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
+            - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
             - ','
@@ -2519,6 +4472,13 @@ Resources:
             Fn::If:
             - HasPreviews
             - Ref: Previews
+            - Ref: AWS::NoValue
+          EBB_OTHER_REPOSITORIES:
+            Fn::If:
+            - HasOtherRepositories
+            - Fn::Join:
+              - ','
+              - Ref: OtherRepositories
             - Ref: AWS::NoValue
           EBB_DENY_STACKS:
             Fn::Join:
@@ -3560,6 +5520,16 @@ Resources:
           Action: lambda:InvokeFunction
           Resource:
             Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+        - Sid: FindCommand
+          Effect: Allow
+          Action: lambda:GetFunctionConfiguration
+          Resource:
+            Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+        - Sid: DownloadCommand
+          Effect: Allow
+          Action: s3:GetObject
+          Resource:
+            Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
         - Sid: ManageSchedules
           Effect: Allow
           Action:
@@ -4437,6 +6407,7 @@ Resources:
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
           - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -4637,6 +6608,7 @@ Resources:
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
@@ -6698,6 +8670,7 @@ Resources:
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
@@ -8724,6 +10697,7 @@ Resources:
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}ebb-linux-x86_64
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
@@ -10439,7 +12413,7 @@ Outputs:
       Ref: PipelinePolicy
   GitHubRoleArn:
     Condition: HasRepository
-    Description: The role that the workflow of Repository assumes. It exists only with that parameter
+    Description: The role that the workflows of Repository and OtherRepositories assume. It exists only with Repository
     Value:
       Fn::GetAtt:
       - GitHubRole

@@ -84,9 +84,10 @@ def refuse_while_running(stack: Stack | None) -> None:
 def print_commands_to_update(stack: Stack | None) -> None:
     """`stack` describes the installation before the update."""
     if has_other_protocol(stack):
-        print(f"\nUpdate every ebb command to {VERSION}, and the commit of the GitHub Action in every workflow. In a checkout: make install\n"
+        print(f"\nUpdate every ebb command on your computers to {VERSION}. In a checkout: make install\n"
               f"The protocol number has changed, so Ebb refuses those of {installed_version(stack)}.\n"
-              "Only `ebb stop` and the commands with --app-account still work.", flush=True)
+              "Only `ebb stop` and the commands with --app-account still work. A job that takes the installation's command needs no change.",
+              flush=True)
 
 
 def refuse_other_configure(stack: Stack, settings: Settings) -> None:

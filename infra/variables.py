@@ -66,12 +66,19 @@ class Values:
         if function == "Condition":
             return self.holds(self.conditions[argument]) if argument in self.conditions else None
         if function == "Fn::Equals":
-            left, right = (self.names.get(side.get("Ref", "")) if isinstance(side, dict) else str(side) for side in argument)
+            left, right = (self.known(side) for side in argument)
             return None if None in (left, right) else left == right
         if function not in ("Fn::Not", "Fn::Or", "Fn::And"):
             return None
         parts = [self.holds(part) for part in argument]
         return None if None in parts else {"Fn::Not": not parts[0], "Fn::Or": any(parts), "Fn::And": all(parts)}[function]
+
+    def known(self, side: Any) -> str | None:
+        """A text or a parameter, also a joined list. None for any other expression."""
+        if not isinstance(side, dict):
+            return str(side)
+        joined = side.get("Fn::Join", ["", side])[1]
+        return self.names.get(joined.get("Ref", "")) if isinstance(joined, dict) else None
 
     def named(self, name: str) -> str:
         if name in self.names:

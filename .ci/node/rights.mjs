@@ -40,10 +40,10 @@ function readRows() {
 
 /** A row for each subject of a token with which GitHub asks for the role of `Repository`. */
 function readTokenRows() {
-  return readTables("the role must").flatMap(({ line, first: must, words: [[Repository], subjects, [audience = "sts.amazonaws.com"]] }) => {
+  return readTables("the role must").flatMap(({ line, first: must, words: [[Repository, OtherRepositories = ""], subjects, [audience = "sts.amazonaws.com"]] }) => {
     if (!["allow", "not allow"].includes(must) || !Repository || !subjects.length) throw new Error(`cannot read ${line}`);
     const request = { who: [`arn:aws:iam::${ACCOUNTS.APP}:oidc-provider/${GITHUB}`], actions: ["sts:AssumeRoleWithWebIdentity"] };
-    const row = { must, ...request, resources: [`iam:role/ebb-${REGION}-github`], parameters: { ...WIDEST, Repository } };
+    const row = { must, ...request, resources: [`iam:role/ebb-${REGION}-github`], parameters: { ...WIDEST, Repository, OtherRepositories } };
     return subjects.map((subject) => ({ ...row, context: { [`${GITHUB}:sub`]: subject, [`${GITHUB}:aud`]: audience } }));
   });
 }

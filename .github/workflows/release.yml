@@ -73,10 +73,11 @@ jobs:
       - name: Join the folders
         run: |
           release="ebb-${GITHUB_REF_NAME#v}"
-          for architecture in arm64 x86_64; do
-            tar -xf "$architecture.tar"
-            cat "$release/SHA256SUMS" >> sums
-          done
+          tar -xf arm64.tar
+          # Both jobs build the served command, whose sum is in the template. Two builds can differ, so the second one counts.
+          grep -v -e ' ebb-linux-x86_64$' -e ' template.json$' "$release/SHA256SUMS" > sums
+          tar -xf x86_64.tar
+          cat "$release/SHA256SUMS" >> sums
           sort -u -k2 -k1,1 sums > "$release/SHA256SUMS"
           (cd "$release" && sha256sum --check --quiet SHA256SUMS)
           install -m 755 ebb-macos-* "$release/bin"

@@ -70,6 +70,8 @@ export interface EbbProps {
   readonly previews?: string[];
   /** Creates a role for the pull requests and the branch `main` of a repository on GitHub: `acme/shop`, or `acme/shop:trunk`. It needs `previews`. */
   readonly repository?: string;
+  /** Up to seven more repositories with the patterns of their pull requests, such as `{ "acme/blog": ["Blog-pr-{number}-*"] }`. They share the role. */
+  readonly otherRepositories?: Record<string, string[]>;
   /** Creates the topics for results and alarms, and subscribes this email address to them. */
   readonly mail?: string;
   readonly guardrails?: Guardrails;
@@ -85,6 +87,8 @@ export interface EbbProps {
   readonly parameters?: Record<string, string | number | string[]>;
 }
 
+/** The file of the command that the installation serves. */
+const COMMAND = "ebb-linux-x86_64";
 const TOPICS = ["ResultTopicArn", "AlarmTopicArn"];
 
 type Settings = Record<string, string | number | string[] | undefined>;
@@ -115,13 +119,15 @@ export class Ebb extends Construct {
       throw new Error('Say which stacks Ebb may delete, such as previews: ["Shop-pr-{number}-*"] or guardrails: { allowStacks: ["Dev*"] }');
     }
     checkRepository(given);
+    checkOtherRepositories(given);
     checkMail(given);
     // An installation may have such a value, and an error would stop its upgrade. `cdk deploy --strict` refuses it.
     const warnings = [...keepDenials(props, given), ...idleTypes(props.release, given.DenyTypes)];
     for (const warning of warnings) Annotations.of(this).addWarningV2("ebb:guardrails", warning);
     checkName(Stack.of(this));
     for (const name of TOPICS) checkTopic(name, given[name], Stack.of(this));
-    this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
+    const template = readFileSync(join(props.release, "template.json"), "utf8");
+    this.template = include(this, template.replaceAll(`\${ArtifactPrefix}${COMMAND}`, asset(COMMAND).s3ObjectKey), given);
 
     // The validation warns about empty defaults, which are in unused branches, and about conditions that are constant or equivalent
     // here. It also warns that it cannot try all combinations of the conditions. `cdk deploy --strict` would refuse each of these.
@@ -195,11 +201,12 @@ function stamped(comment: unknown): string {
 }
 
 /** The settings by the names of the template's parameters. An undefined setting keeps the template's default. */
-function settings({ previews, repository, mail, guardrails = {}, schedule, extendedRights, functionMemory, parameters }: EbbProps): Settings {
+function settings({ previews, repository, otherRepositories, mail, guardrails = {}, schedule, extendedRights, functionMemory, parameters }: EbbProps): Settings {
   const capitalized = Object.entries(guardrails).map(([name, value]) => [name[0].toUpperCase() + name.slice(1), typeof value === "boolean" ? `${value}` : value]);
   return {
     Previews: previews,
     Repository: repository,
+    OtherRepositories: otherRepositories && Object.entries(otherRepositories).map(([name, patterns]) => `${name}=${patterns.join(" ")}`),
     Mail: mail,
     ...Object.fromEntries(capitalized),
     ScheduleExpression: schedule?.expression,
@@ -234,6 +241,37 @@ function checkRepository({ Repository, Previews, AllowStacks = [] }: Settings): 
         'every stack. Name the stacks, as in allowStacks: ["Dev*"], or leave allowStacks out',
     );
   }
+}
+
+/** Every repository has a pull request 42, so a stack must fit the patterns of only one. */
+function checkOtherRepositories({ Repository, Previews = [], OtherRepositories }: Settings): void {
+  if (!isSet(OtherRepositories)) return;
+  if (!isSet(Repository)) throw new Error("otherRepositories needs repository, which names the first repository and creates the role");
+  const others = [OtherRepositories].flat().join(",").split(",");
+  const entries = [`${Repository}=${[Previews].flat().join(" ")}`, ...others];
+  if (entries.some(Token.isUnresolved)) throw new Error("otherRepositories needs names and patterns without references, also in previews and repository");
+  if (others.length > 7) throw new Error("otherRepositories has room for seven repositories. Give the others a role of your own");
+  const patterns = entries.flatMap((entry, owner) => (entry.split("=")[1] ?? "").split(/[ ,]+/).filter(Boolean).map((pattern) => ({ owner, pattern })));
+  for (const one of patterns) {
+    const other = patterns.find(({ owner, pattern }) => owner !== one.owner && overlap(pattern, one.pattern));
+    if (other) throw new Error(`otherRepositories: a stack can fit both ${one.pattern} and ${other.pattern}. Give each pattern to one repository`);
+  }
+}
+
+/** Whether a stack can fit both patterns. The functions have the same rule. `#` stands for a digit, and `+` for any further ones. */
+function overlap(one: string, other: string): boolean {
+  const [left, right] = [one, other].map((pattern) => pattern.replaceAll("{number}", "#+"));
+  const fits = (place: string, character: string) => /[*?]/.test(place) || place === character || (/[#+]/.test(place) && /[\d#+]/.test(character));
+  const reached = new Set(["0,0"]);
+  for (const pair of reached) {
+    const [n, m] = pair.split(",").map(Number);
+    const [a, b] = [left.charAt(n), right.charAt(m)];
+    const [aRepeats, bRepeats] = [a, b].map((place) => /[*+]/.test(place));
+    if (aRepeats) reached.add(`${n + 1},${m}`);
+    if (bRepeats) reached.add(`${n},${m + 1}`);
+    if (a && b && (fits(a, b) || fits(b, a))) reached.add(`${aRepeats ? n : n + 1},${bRepeats ? m : m + 1}`);
+  }
+  return reached.has(`${left.length},${right.length}`);
 }
 
 function checkMail(given: Settings): void {

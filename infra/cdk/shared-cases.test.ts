@@ -47,6 +47,15 @@ test("previews takes the patterns that the functions take", () => {
   for (const pattern of wrong) assert.throws(() => add({ previews: [valid[0], pattern] }), /Previews: .* is not allowed/, pattern);
 });
 
+test("two patterns overlap as they do for the functions", () => {
+  const { overlapping, apart } = cases("preview-patterns");
+  for (const pair of [...overlapping, ...apart]) {
+    const synthesize = () => add({ previews: pair[0].split(" "), repository: "acme/shop", otherRepositories: { "acme/blog": [pair[1]] } });
+    if (apart.includes(pair)) synthesize();
+    else assert.throws(synthesize, /a stack can fit both/, pair.join(" and "));
+  }
+});
+
 test("an input starts the machine for which it was written", () => {
   for (const [machine, inputs] of Object.entries<Record<string, unknown>[]>(cases("schedule-inputs"))) {
     for (const input of inputs) assert.equal(machineFor(input), machine, JSON.stringify(input));

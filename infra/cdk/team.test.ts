@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { App, Aws, Fn, Stack } from "aws-cdk-lib";
 import { Match, Template } from "aws-cdk-lib/assertions";
+import { Asset } from "aws-cdk-lib/aws-s3-assets";
 import { Ebb, EbbProps } from "./ebb";
 
 const release = process.env.RELEASE ?? "";
@@ -25,6 +29,24 @@ test("the three values reach the functions, the role and the subscriptions", () 
   assert.deepEqual(Conditions.HasRepository, { "Fn::Not": [{ "Fn::Equals": ["acme/shop:trunk", ""] }] });
   assert.match(JSON.stringify(Resources.GitHubRole.Properties.AssumeRolePolicyDocument), /acme.*shop.*trunk/);
   assert.equal(Outputs.GitHubRoleArn.Condition, "HasRepository");
+});
+
+test("another repository reaches the functions and the role, and needs the first", () => {
+  const otherRepositories = { "acme/blog:trunk": ["Blog-{number}", "Blog-{number}-*"] };
+  const { Resources } = Template.fromStack(add({ previews, repository, otherRepositories })).toJSON();
+  assert.match(JSON.stringify(Resources.PlannerFunction.Properties.Environment), /acme\/blog:trunk=Blog-\{number\} Blog-\{number\}-\*/);
+  assert.match(JSON.stringify(Resources.GitHubRole.Properties.AssumeRolePolicyDocument), /blog.*trunk/);
+  assert.throws(() => add({ previews, otherRepositories }), /otherRepositories needs repository/);
+  assert.throws(() => add({ previews, repository, otherRepositories: { "acme/blog": [Fn.importValue("pattern")] } }), /without references/);
+});
+
+test("the installation serves the command among the assets, with its own sum", () => {
+  const stack = add({ previews, repository });
+  const { s3ObjectKey } = stack.node.findChild("Ebb").node.findChild("ebb-linux-x86_64") as Asset;
+  const sum = createHash("sha256").update(readFileSync(join(release, "ebb-linux-x86_64"))).digest("hex");
+  const { Resources } = Template.fromStack(stack).toJSON();
+  assert.match(JSON.stringify(Resources.QueryFunction.Properties.Environment.Variables.EBB_COMMAND), new RegExp(`/${s3ObjectKey} ${sum}"`));
+  for (const reader of ["GitHubRole", "PipelinePolicy"]) assert.match(JSON.stringify(Resources[reader]), new RegExp(`/${s3ObjectKey}"`));
 });
 
 test("previews says what Ebb may delete, unless it is empty", () => {

@@ -1,7 +1,8 @@
-"""What the installer refuses and prints for Previews, Repository and Mail. No test needs an emulator; test_three_parameters.py has the wiring."""
+"""What the installer refuses and prints for the repositories and Mail. No test needs an emulator; test_three_parameters.py has the wiring."""
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import re
@@ -9,7 +10,6 @@ import shlex
 import subprocess
 import sys
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -18,21 +18,23 @@ import yaml
 from app import ROOT
 
 sys.path.append(str(ROOT / "infra"))
-import bundle
+
+import github_provider
 import schedule
+import target_roles
 import team_steps
 from aws import AwsError
 from combinations import check_combinations
-from interface import PROTOCOL
 from make_params import split
 from next_steps import print_next_steps
+from repositories import overlap
 from settings import read_settings
-from source_commit import FILE, source_commit
-from team_steps import Installation, print_after_deployment, print_team_steps
+from team_steps import Installation, print_changes, print_team_steps
 
 EXAMPLE = {"Previews": "Shop-pr-{number}-*", "Repository": "acme/shop", "Mail": "team@example.com"}
 PATTERNS = json.loads((ROOT / "tests/preview-patterns.json").read_text())
-ACCOUNT, COMMIT = "123456789012", "1a" * 20
+BLOG = {"OtherRepositories": "acme/blog=Blog-pr-{number}-*"}
+ACCOUNT, OTHER = "123456789012", "210987654321"
 TOPIC = f"arn:aws:sns:us-east-1:{ACCOUNT}:own"
 # The answers follow https://docs.aws.amazon.com/IAM/latest/APIReference/API_GetOpenIDConnectProvider.html and
 # https://docs.aws.amazon.com/sns/latest/api/API_GetTopicAttributes.html
@@ -47,7 +49,7 @@ Printed = Callable[..., str]
 def printed(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Printed:
     """Returns a function that returns what the installer prints for these parameters. `answers` are those of AWS."""
 
-    def run(values: dict[str, str], *, app: str = "ebb", region: str = "us-east-1", commit: str | None = COMMIT,
+    def run(values: dict[str, str], *, app: str = "ebb", region: str = "us-east-1",
             before: dict[str, str] | None = None, prints: Callable[[Installation], None] = print_team_steps, **answers: Any) -> str:
         def aws(service: str, *arguments: str) -> Any:
             about = "provider" if service == "iam" else arguments[-1].rpartition("-")[2]
@@ -57,9 +59,8 @@ def printed(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str])
             return answer
 
         monkeypatch.setattr(team_steps, "aws", aws)
-        monkeypatch.setattr(team_steps, "source_commit", lambda: commit)
-        outputs = {"GitHubRoleArn": f"arn:aws:iam::{ACCOUNT}:role/{app}-{region}-github"} if values.get("Repository") else {}
-        prints(Installation(app, ACCOUNT, region, values if before is None else before, values, outputs))
+        monkeypatch.setattr(github_provider, "aws", aws)
+        prints(Installation(app, ACCOUNT, region, values if before is None else before, values))
         return capsys.readouterr().out
 
     return run
@@ -81,29 +82,50 @@ def steps_in(text: str) -> list[str]:
     return [words for _, words in found]
 
 
-ON_GITHUB = ["Put a copy", "Save the workflow", "Give the workflow", "Run the new", "If that is"]
+def command_in(text: str) -> list[str]:
+    """The arguments of `ebb previews delete` before --dry-run."""
+    return shlex.split(steps_of_job(text)[1]["run"].partition(" previews delete ")[2].partition("\\\n")[0])
+
+
+ON_GITHUB = ["Save the workflow", "Give the workflow", "Run the new", "If that is"]
 
 
 def test_the_guide_shows_the_workflow_that_the_installer_prints(printed: Printed) -> None:
-    def general(text: str) -> str:
-        return re.sub(r"::\d{12}:", "::ACCOUNT:", re.sub(r"teardown@\S+", "teardown@REF", text))
-
     shown = re.findall(r"^```yaml\n(.*?)^```", (ROOT / "docs/guide/pipelines.md").read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)[0]
-    assert general(shown) == general(workflow_in(printed(EXAMPLE)))
+    assert shown == workflow_in(printed(EXAMPLE))
 
 
 def test_the_example_leaves_nothing_to_fill_in(printed: Printed) -> None:
-    text = printed(EXAMPLE)
-    assert steps_in(text) == ["Let GitHub sign", "Open the link", *ON_GITHUB] and text.index("dry-run: true") < text.index("\n1. ")
-    assert steps_of_job(text)[1]["uses"] == f"acme/ebb/.github/actions/teardown@{COMMIT}" and not re.search(r"OWNER|COMMIT|secret", text)
-    assert f"git push https://github.com/acme/ebb.git {COMMIT}:refs/heads/main" in text and "branch main of acme/shop" in text
+    text = printed(EXAMPLE, provider=PROVIDER)
+    assert steps_in(text) == ["Open the link", *ON_GITHUB] and text.index("--dry-run") < text.index("\n1. ")
+    assert "secret" not in text and "branch main of acme/shop" in text
 
 
 def test_another_installation_has_its_name_region_and_branch(printed: Printed) -> None:
     text = printed(EXAMPLE | {"Repository": "Other-Org/web:release/next"}, app="null", region="eu-west-1")
-    sign_in, action = steps_of_job(text)
+    sign_in, delete = steps_of_job(text)
     assert (sign_in["with"]["role-to-assume"], sign_in["with"]["aws-region"]) == (f"arn:aws:iam::{ACCOUNT}:role/null-eu-west-1-github", "eu-west-1")
-    assert action["with"]["app-name"] == "null" and action["uses"].startswith("Other-Org/ebb/") and "branch release/next of Other-Org/web" in text
+    assert command_in(text)[1:] == ["--app-name", "null"] and " null-query " in delete["run"] and "branch release/next of Other-Org/web" in text
+
+
+def test_a_second_repository_gets_a_workflow_with_only_its_patterns(printed: Printed) -> None:
+    added = printed(EXAMPLE | BLOG, before=EXAMPLE, prints=print_changes, provider=PROVIDER, results=CONFIRMED, alarms=CONFIRMED)
+    assert (command_in(added), steps_in(added)) == (["Blog-pr-{number}-*"], ON_GITHUB) and "acme/blog" in added and "Shop" not in added
+    assert printed(EXAMPLE | BLOG).count("\non:\n") == 2
+    assert "OtherRepositories=" in printed(EXAMPLE) and "OtherRepositories=" not in added
+
+
+def test_a_repository_that_a_new_value_has_replaced_is_named(printed: Printed) -> None:
+    replaced = printed(EXAMPLE | {"Repository": "acme/blog", "Previews": "Blog-{number}"}, before=EXAMPLE, prints=print_changes)
+    assert "acme/shop can no longer assume" in replaced and "OtherRepositories" in replaced
+
+
+@pytest.mark.parametrize(("roles", "flags"), [
+    ([OTHER], ["--account", f"{ACCOUNT},{OTHER}"]), ([ACCOUNT, OTHER, "*"], ["--account", f"{ACCOUNT},{OTHER}"]), ([ACCOUNT], []), (["*"], []),
+])
+def test_the_workflow_names_the_accounts_that_the_parameters_name(printed: Printed, roles: list[str], flags: list[str]) -> None:
+    text = printed(EXAMPLE | {"AllowedTargetRoles": ",".join(f"arn:aws:iam::{account}:role/ebb-target" for account in roles)})
+    assert command_in(text)[1:] == flags and ("has a wildcard" in text) == ("*" in roles)
 
 
 @pytest.mark.parametrize("patterns", PATTERNS["valid"])
@@ -112,21 +134,31 @@ def test_patterns_get_from_make_into_the_workflow(printed: Printed, patterns: st
     line = subprocess.check_output(["make", "--dry-run", "deploy", params], cwd=ROOT, env={"PATH": os.environ["PATH"]}, text=True)
     settings = read_settings(split(shlex.split(line)[-1]), "template")
     assert settings == EXAMPLE | {"Previews": patterns}
-    assert steps_of_job(printed(settings))[1]["with"]["previews"].split(" ") == patterns.replace(",", " ").split()
+    assert command_in(printed(settings)) == patterns.replace(",", " ").split()
 
 
-@pytest.mark.parametrize("setting", [*(f"Previews={one}" for one in PATTERNS["wrong"]), "Repository=shop", "Repository=acme/*", "Mail=a@b.de,c@d.de"])
+@pytest.mark.parametrize("setting", [
+    *(f"Previews={one}" for one in PATTERNS["wrong"]), *(f"OtherRepositories=acme/blog={one}" for one in PATTERNS["wrong"]), "Mail=a@b.de,c@d.de",
+    *(f"{name}={one}{patterns}" for name, patterns in (("Repository", ""), ("OtherRepositories", "=Blog-{number}"))
+      for one in ("shop", "acme/*", "acme/shop.git", "acme/shop.git:main", "acme/..", "acme/shop:refs/heads/main", "acme/shop:a..b", "acme/shop:a/")),
+    "Repository=acme/shop,acme/blog", "OtherRepositories=acme/blog", "OtherRepositories=acme/blog=A-{number},A-{number}-*",
+])
 def test_a_wrong_value_is_refused_with_an_example(setting: str) -> None:
     with pytest.raises(SystemExit, match=f"{re.escape(setting)} is not allowed.* such as "):
         read_settings([setting], "template")
 
 
+@pytest.mark.parametrize("name", ["acme/shop.js", "acme/.github", "acme/git", "acme/shop.github.io:release/1.x", "acme/shop:references"])
+def test_unusual_names_of_repositories_pass(name: str) -> None:
+    settings = {"Repository": name, "OtherRepositories": f"{name}=A-{{number}} A-{{number}}-*, acme/blog=B-{{number}}"}
+    assert read_settings(split(" ".join(f"{key}={value}" for key, value in settings.items())), "template") == settings
+
+
 def test_a_team_with_its_own_role_learns_what_to_fill_in(printed: Printed) -> None:
-    text = printed({"Previews": EXAMPLE["Previews"]}, commit=None)
-    sign_in, action = steps_of_job(text)
-    assert (sign_in["with"]["role-to-assume"], action["uses"]) == ("${{ secrets.PIPELINE_ROLE }}", "OWNER/ebb/.github/actions/teardown@COMMIT")
+    text = printed({"Previews": EXAMPLE["Previews"]})
+    sign_in = steps_of_job(text)[0]["with"]
+    assert (sign_in["role-to-assume"], sign_in["role-duration-seconds"]) == ("${{ secrets.PIPELINE_ROLE }}", 3600)
     assert steps_in(text) == ["Put the ARN", *ON_GITHUB] and f"arn:aws:iam::{ACCOUNT}:policy/ebb-us-east-1-pipeline" in text
-    assert "replace OWNER with the copy's owner, and COMMIT with" in text
 
 
 def test_only_the_steps_that_apply_are_printed(printed: Printed) -> None:
@@ -150,48 +182,66 @@ def test_the_step_for_the_provider_says_what_iam_has_answered(printed: Printed, 
     assert words in step and f"aws iam {command} " in step and step.endswith(" sts.amazonaws.com")
 
 
-@pytest.mark.parametrize(("before", "has_workflow"), [
-    ({}, True), *((EXAMPLE | {name: ""}, True) for name in EXAMPLE), (EXAMPLE, False), (EXAMPLE | {"MaxStacks": "9"}, False),
+DENIED = AwsError("An error occurred (AccessDenied) when calling")
+
+
+@pytest.mark.parametrize(("given", "answers", "words"), [
+    (EXAMPLE, [NO_PROVIDER, {}], "Created GitHub's OIDC provider"),
+    (BLOG, [NO_PROVIDER, DENIED], "Ask an administrator to run:\n"),
+    (EXAMPLE, [PROVIDER], ""), (EXAMPLE, [DENIED], ""), ({"MaxStacks": "9"}, [], ""), ({"Repository": ""}, [], ""),
 ])
-def test_a_deployment_prints_the_workflow_only_if_one_of_the_three_is_new(printed: Printed, before: dict[str, str], has_workflow: bool) -> None:
-    text = printed(EXAMPLE, before=before, prints=print_after_deployment)
-    assert ("dry-run: true" in text, text.endswith(" infra/configure\n")) == (has_workflow, not has_workflow)
+def test_only_a_command_that_names_a_repository_creates_a_missing_provider(
+        monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], given: dict[str, str], answers: list[Any], words: str) -> None:
+    left = list(answers)
+
+    def aws(*_: str) -> Any:
+        if isinstance(answer := left.pop(0), AwsError):
+            raise answer
+        return answer
+
+    monkeypatch.setattr(github_provider, "aws", aws)
+    github_provider.create_provider(given, ACCOUNT, "us-east-1")
+    text = capsys.readouterr().out
+    assert (left, bool(text)) == ([], bool(words)) and words in text
 
 
-def test_the_installers_commit_is_not_printed_for_an_installation_with_another_protocol(printed: Printed) -> None:
-    text = printed(EXAMPLE, prints=lambda ebb: print_team_steps(ebb, has_this_protocol=False))
-    assert COMMIT not in text and "replace COMMIT with the commit of the installed version" in text
+@pytest.mark.parametrize(("before", "has_workflow"), [
+    ({}, True), (EXAMPLE | {"Previews": "Old-{number}"}, True), (EXAMPLE | {"Repository": ""}, True),
+    (EXAMPLE | {"AllowedTargetRoles": f"arn:aws:iam::{OTHER}:role/ebb-target"}, True),
+    (EXAMPLE | {"Mail": ""}, False), (EXAMPLE, False), (EXAMPLE | {"MaxStacks": "9"}, False),
+])
+def test_a_change_prints_the_workflow_only_if_that_is_another_one(printed: Printed, before: dict[str, str], has_workflow: bool) -> None:
+    assert ("--dry-run" in printed(EXAMPLE, before=before, prints=print_changes)) == has_workflow
 
 
-def test_the_commit_is_known_only_in_a_clone_of_ebb_and_in_a_built_version(tmp_path: Path) -> None:
-    def git(*arguments: str) -> str:
-        variables, author = {"PATH": os.environ["PATH"], "HOME": str(tmp_path)}, ["-c", "user.name=A", "-c", "user.email=a@example.com"]
-        return subprocess.check_output(["git", *author, *arguments], cwd=tmp_path, env=variables, text=True)
-
-    def commit(protocol: int) -> str:
-        (tmp_path / "infra/interface.json").write_text(json.dumps({"protocol": protocol}))
-        git("add", "infra")
-        git("commit", "--message", "A change")
-        return git("rev-parse", "HEAD").strip()
-
-    inner = tmp_path / "vendor/ebb"
-    for folder in (tmp_path, inner):
-        (folder / "infra").mkdir(parents=True)
-    assert source_commit(tmp_path) is None
-    git("init", "--quiet")
-    assert source_commit(tmp_path) is None
-    commit(PROTOCOL + 1)
-    assert source_commit(tmp_path) is None
-    assert (commit(PROTOCOL), None) == (source_commit(tmp_path), source_commit(inner))
-    (inner / FILE).write_text(f"{COMMIT}\n")
-    assert source_commit(inner) == COMMIT
+def test_an_update_names_the_target_roles_that_need_theirs(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    replies = {"old": {"answer": "the role old is older"}, "new": {"answer": None}, "closed": {"error": {"message": "it needs an ID"}}}
+    monkeypatch.setattr(target_roles, "query", lambda _app, question: replies[question["place"]["target"]["roleArn"]])
+    for roles, is_new_version, expected in (("new,any-*", False, []), ("old,new,closed,any-*", True, ["role old", "whether closed", "any-*"])):
+        target_roles.print_roles_to_update("ebb", {"AllowedTargetRoles": roles}, is_new_version=is_new_version)
+        lines = capsys.readouterr().out.splitlines()[2:]
+        assert all(words in line for words, line in zip(expected, lines, strict=True))
 
 
-def test_a_built_version_prints_the_commit_from_which_it_was_built(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bundle, "source_commit", lambda: COMMIT)
-    bundle.main(tmp_path, [])
-    program = "from team_steps import *; print_team_steps(Installation('ebb', '1', 'us-east-1', {}, {'Previews': 'A-{number}'}, {}))"
-    assert f"teardown@{COMMIT}\n" in subprocess.check_output([sys.executable, "-Bc", program], cwd=tmp_path / "infra", env={}, text=True)
+def test_patterns_overlap_as_they_do_for_the_functions() -> None:
+    for kind in ("overlapping", "apart"):
+        for one, other in PATTERNS[kind]:
+            found = [any(overlap(*pair[::order]) for pair in itertools.product(one.split(), other.split())) for order in (1, -1)]
+            assert found == [kind == "overlapping"] * 2, (one, other)
+
+
+@pytest.mark.parametrize(("given", "reason"), [
+    ({"Previews": "Shop-pr-{number}-* Blog-pr-{number}-*"}, "can fit both Blog-pr-{number}-\\* of acme/shop and"),
+    ({"OtherRepositories": "acme/blog=B-{number}-*,acme/docs=B-{number}-Docs"}, "of acme/blog and B-{number}-Docs of acme/docs"),
+    ({"OtherRepositories": "Acme/Shop=Admin-{number}"}, "named twice"),
+    ({"Repository": ""}, "OtherRepositories needs Repository"),
+    ({"OtherRepositories": ",".join(f"a/{name}={name}-{{number}}" for name in "bcdefghi")}, "no room"),
+    ({"OtherRepositories": ",".join(f"acme/{name * 90}={name}-{{number}}" for name in "bcd")}, "no room"),
+])
+def test_repositories_that_do_not_go_together_are_refused(given: dict[str, str], reason: str) -> None:
+    check_combinations("ebb", BLOG, EXAMPLE)
+    with pytest.raises(SystemExit, match=reason):
+        check_combinations("ebb", given, EXAMPLE | BLOG)
 
 
 WITH_ROLE = {"Previews": EXAMPLE["Previews"], "Repository": "acme/shop"}

@@ -11,13 +11,17 @@ import pytest
 
 import removal
 from app import ROOT
+from combinations import trust_size
+from limits import OTHER_REPOSITORIES
 from render import render
+from repositories import repositories
 from role_policies import APP, REGION, Installed
 from variables import Values, check_variables
 
 TEMPLATE = render("template.yaml")
 PREVIEWS = {"Previews": "Shop-pr-{number} Shop-pr-{number}-*"}
 REPOSITORY = PREVIEWS | {"Repository": "acme/shop:trunk"}
+OTHERS = {"OtherRepositories": "acme/blog=Blog-{number}, acme/docs=Docs-{number}"}
 MAIL = {"Mail": "team@example.com"}
 TOPICS = f"arn:aws:sns:{REGION}:{APP}"
 OWN_TOPICS = {"ResultTopicArn": f"{TOPICS}:our-results", "AlarmTopicArn": f"{TOPICS}:our-alarms"}
@@ -84,10 +88,26 @@ def test_a_variable_exists_only_while_its_parameter_is_set() -> None:
     assert {name: own["EBB_REPOSITORY"] for name, own in found.items() if "EBB_REPOSITORY" in own} == {"ebb-query": "acme/shop:trunk"}
 
 
-@pytest.mark.parametrize("given", [{}, PREVIEWS, REPOSITORY, MAIL, OWN_TOPICS, REPOSITORY | MAIL])
+@pytest.mark.parametrize("given", [{}, PREVIEWS, REPOSITORY, MAIL, OWN_TOPICS, REPOSITORY | MAIL | OTHERS])
 def test_the_installer_counts_each_byte_of_the_variables(given: dict[str, str]) -> None:
     sizes = {name: len(json.dumps(own, separators=(",", ":"))) for name, own in variables(given).items()}
     assert Values(TEMPLATE, given, "ebb", APP, REGION).sizes() == sizes
+
+
+@pytest.mark.parametrize("others", [0, 1, OTHER_REPOSITORIES])
+def test_the_trust_policy_has_each_repository_and_the_installer_knows_its_size(others: int) -> None:
+    given = REPOSITORY | {"OtherRepositories": ",".join(f"acme/r{n}:release/{n}=R{n}-{{number}}" for n in range(others))}
+    trust = installed(given).properties("GitHubRole")["AssumeRolePolicyDocument"]
+    branches = trust["Statement"][1]["Condition"]["StringLike"]["token.actions.githubusercontent.com:sub"][::2]
+    assert branches == ["repo:acme/shop:ref:refs/heads/trunk", *(f"repo:acme/r{n}:ref:refs/heads/release/{n}" for n in range(others))]
+    in_longest_partition = json.dumps(trust, separators=(",", ":")).replace("arn:aws:", "arn:aws-us-gov:")
+    assert len(in_longest_partition) == trust_size(repositories(given))
+
+
+def test_only_a_template_for_a_folder_with_the_command_serves_it() -> None:
+    code = {"ArtifactBucket": "code", "ArtifactPrefix": "ebb/1a/"}
+    serving = Installed(render("template.yaml", "2b" * 32), "ebb", APP, code).properties("QueryFunction")["Environment"]["Variables"]
+    assert serving["EBB_COMMAND"] == f"s3://code/ebb/1a/ebb-linux-x86_64 {'2b' * 32}" and "EBB_COMMAND" not in variables(code)["ebb-query"]
 
 
 def test_the_installer_names_previews_if_it_is_too_long() -> None:

@@ -45,6 +45,8 @@ def _split_texts_in_conditions() -> None:
                 return parameters[name]["Value"]
             case {"Fn::Split": [separator, whole]}:
                 return text(whole, parameters).split(separator)
+            case {"Fn::Join": [separator, {"Ref": name}]}:
+                return separator.join(parameters[name]["Value"].split(","))
             case {"Fn::Join": [separator, parts]}:
                 return separator.join(text(parts, parameters))
             case list():
@@ -55,9 +57,7 @@ def _split_texts_in_conditions() -> None:
         match node:
             case {"Fn::Select": [index, {"Fn::Split": _} as parts]}:
                 return text(parts, parameters)[int(index)]
-            case {"Fn::Join": [separator, {"Ref": name}]}:
-                return separator.join(parameters[name]["Value"].split(","))
-            case {"Fn::Join": [_, list()]}:
+            case {"Fn::Join": [_, list() | {"Ref": _}]}:
                 return text(node, parameters)
             case {"Fn::Sub": str(pattern)}:
                 return Template(pattern).safe_substitute({name: parameter["Value"] for name, parameter in parameters.items()})
