@@ -6,9 +6,10 @@ import json
 import secrets
 import time
 
-from app import REGION
-from emulator import seed
+from app import ACCOUNT, REGION
+from emulator import seed, until
 from emulator.strict_events import target_input
+from render import render
 
 OTHER = "210987654321"
 STATE = f"cdkd-state-{OTHER}"
@@ -21,9 +22,21 @@ class OtherStack(seed.StackBuilder):
     def client(self, service):
         return self.emulator.client(service, self.region, OTHER)
 
-    def write(self):
-        state = {"version": 11, "stackName": self.name, "region": REGION, "resources": self.rows, "outputs": {}, "lastModified": 1}
+    def write(self, **fields):
+        state = {"version": 11, "stackName": self.name, "region": REGION, "resources": self.rows, "outputs": {}, "lastModified": 1, **fields}
         self.client("s3").put_object(Bucket=STATE, Key=f"cdkd/{self.name}/{REGION}/state.json", Body=json.dumps(state).encode())
+
+
+def add_second_account(emulator, **parameters):
+    """Gives the other account a state bucket and the target role."""
+    s3, cloudformation = emulator.client("s3", account=OTHER), emulator.client("cloudformation", account=OTHER)
+    s3.create_bucket(Bucket=STATE)
+    s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
+    values = {"AppAccount": ACCOUNT, "AppRegion": REGION, **parameters}
+    cloudformation.create_stack(
+        StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
+        Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in values.items()])
+    until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "CREATE_COMPLETE")
 
 
 def with_parameter(stack):

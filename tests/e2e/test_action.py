@@ -1,4 +1,4 @@
-"""How the GitHub Action gets `ebb`, with a local server for the releases and a stand-in for `gh`."""
+"""How the GitHub Action gets `ebb`, with a local server for the releases and a stand-in for `gh`. test_three_parameters.py has the served one."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Runner:
     def download(self, **variables: str) -> str:
         """Runs the step as action.yml has it. Returns its log."""
         (step,) = (one for one in yaml.safe_load((ACTION / "action.yml").read_text())["runs"]["steps"] if one.get("id") == "release")
-        context = {"github.action_repository": "acme/ebb", "github.action_ref": COMMIT, "github.token": "token"}
+        context = {"github.action_repository": "acme/ebb", "github.action_ref": COMMIT, "github.token": "token", "toJSON(inputs)": "{}"}
         environment = {name: context[value.strip("${} ")] for name, value in step["env"].items()} | {
             "PATH": str(self.home / "bin"), "HOME": str(self.home), "RUNNER_TEMP": str(self.home / "temp"), "GITHUB_SERVER_URL": self.url,
             "GITHUB_OUTPUT": str(self.home / "outputs"), "GITHUB_ACTION_PATH": str(ACTION), **variables}
@@ -85,9 +85,9 @@ def test_a_verified_release_is_used(runner: Runner, ref: str) -> None:
 
 
 def test_without_a_release_the_action_builds_the_command(runner: Runner) -> None:
-    assert runner.download().startswith("The action builds ebb") and runner.has_nothing()
+    assert "The action builds ebb" in runner.download() and runner.has_nothing()
     runner.publish(PROGRAM)
-    assert runner.download(EBB_REPOSITORY="").startswith("The action builds ebb") and runner.has_nothing()
+    assert "The action builds ebb" in runner.download(EBB_REPOSITORY="") and runner.has_nothing()
     steps = yaml.safe_load((ACTION / "action.yml").read_text())["runs"]["steps"]
     assert "!steps.release.outputs.downloaded" in next(step["if"] for step in steps if step.get("name") == "Build ebb")
 
@@ -100,7 +100,7 @@ def test_a_download_that_is_not_verified_never_runs(runner: Runner, fault: str) 
     if fault == "no gh":
         (runner.home / "bin/gh").unlink()
     log = runner.download(EBB_REF="2b" * 20 if fault == "of another commit" else COMMIT)
-    assert log.startswith("::warning::The released ebb is not used") and runner.has_nothing()
+    assert "\n::warning::The released ebb is not used" in log and runner.has_nothing()
 
 
 def test_the_built_command_is_cached_before_a_teardown_can_fail_the_job() -> None:

@@ -1,8 +1,9 @@
-"""How the Action turns its inputs and events into a command, and the command's output into a report. No test needs an emulator."""
+"""How the Action turns its inputs into a command, and the command's output into its own. No test needs an emulator."""
 
 from __future__ import annotations
 
 import json
+import shlex
 import sys
 
 import pytest
@@ -11,7 +12,7 @@ import yaml
 from app import ARTIFACTS, ROOT
 from emulator.command import Command
 from github_api import GitHub
-from github_workflow import ACTION, guide_inputs, guide_workflow, run_as_typed, run_step, workflows_in
+from github_workflow import ACTION, action_inputs, examples_in, guide_workflow, run_as_typed, run_step
 
 sys.path.append(str(ACTION))
 from step.inputs import NAMES
@@ -45,18 +46,13 @@ def called(noting):
     return (noting.home / "called").read_text().split() if (noting.home / "called").exists() else None
 
 
-@pytest.mark.parametrize(("event", "action", "number"), [
-    ("pull_request", "closed", ["--number=42"]), ("pull_request_target", "closed", ["--number=42"]), ("schedule", None, []),
-    ("workflow_dispatch", None, []),
-    ("pull_request", "synchronize", None), ("pull_request_target", "opened", None), ("push", None, None), ("issue_comment", "closed", None),
-])
-def test_the_event_says_which_previews_the_job_is_for(github, noting, event, action, number):
-    (noting.home / "event.json").write_text(json.dumps({"action": action, "number": 42, "pull_request": {"number": 42}}))
-    job = run_as_typed(noting.having(GITHUB_EVENT_PATH=str(noting.home / "event.json")), github, event, None, PREVIEWS)
-    if number is None:
-        assert (job.outputs["result"], called(noting)) == ("InvalidRequest", None) and f"the event {event}" in job.annotations("error")[0]
-    else:
-        assert called(noting) == ["previews", "delete", "--yes", "--json", "--if-exists", *number, "--", "Shop-pr-{number}"]
+@pytest.mark.parametrize(("event", "action"), [("pull_request", "synchronize"), ("push", None), ("issue_comment", "closed")])
+def test_another_event_is_refused_before_aws_or_github_is_asked(github, tmp_path, event, action):
+    (tmp_path / "event.json").write_text(json.dumps({"action": action, "number": 42, "pull_request": {"number": 42}}))
+    ebb = Command(ARTIFACTS / "ebb", NOWHERE, tmp_path).having(GITHUB_EVENT_PATH=str(tmp_path / "event.json"))
+    job = run_as_typed(ebb, github, event, None, PREVIEWS)
+    [error] = job.annotations("error")
+    assert (job.code, job.outputs["result"], github.asked) == (1, "InvalidRequest", []) and f"the event {event}" in error
 
 
 def test_every_input_for_previews_reaches_ebb(github, noting):
@@ -73,40 +69,18 @@ def test_only_the_command_for_previews_gets_the_token(github, noting, typed, has
     assert (noting.home / "token").read_text().startswith("ghs_") == has_token
 
 
-def test_the_job_reports_each_preview_in_the_words_of_its_inputs(github, noting):
-    details = "<b>Api</b> is protected.\n::error::Set --remove-protection, or run `ebb destroy Api --remove-protection`. See --delete-data-x."
-    said = "<b>Api</b> is protected.\n::error::Set remove-protection, or run `ebb destroy Api --remove-protection`. See --delete-data-x."
-    failed = {"number": 7, "outcome": "failed", "result": "Refused", "exitCode": 2, "headline": "stays", "details": details, "level": "error",
-              "message": f"The preview stays. {details}", "commands": [{"effect": "To delete it:", "command": "ebb destroy Api --delete-data"}]}
-    deleted = DELETED | {"deletedData": ["Shop-pr-42: table <Orders>"], "warnings": ["A *log* stays."], "reports": ["https://a/b?c&d", "s3://a"]}
-    answer(noting, result="Refused", exitCode=2, warnings=["Check --grace."], previews=[failed, deleted])
+def test_the_outputs_have_only_the_documented_fields(github, noting):
+    answer(noting, result="Deleted", exitCode=0, warnings=[], previews=[DELETED])
     job = run_as_typed(noting, github, "schedule", None, PREVIEWS)
-    assert (job.code, job.outputs["result"], job.outputs["exit-code"]) == (2, "Refused", "2")
-    assert job.previews == {
-        7: {"number": 7, "outcome": "failed", "result": "Refused", "exitCode": 2, "message": f"The preview stays. {said}", "stacks": []},
-        42: {field: DELETED[field] for field in ("number", "outcome", "result", "exitCode", "message", "stacks", "execution")},
-    }
-    assert job.annotations("error") == ["The preview of pull request 7 stays. " + said.replace("\n", "%0A")]
-    assert (job.annotations("warning"), job.annotations("notice")) == (["Check grace."], [])
-    for part in ("<tr><td>42</td><td>Shop-pr-42 (us-east-1)</td><td>is deleted</td></tr>", "<code>ebb destroy Api --delete-data</code>",
-                 "<h4>Deleted data</h4><ul><li>Shop-pr-42: table &lt;Orders&gt;</li>", "<p>Warning: A *log* stays.</p>", 'href="https://a/b?c&amp;d"'):
-        assert part in job.summary
-    assert "<b>" not in job.summary and "s3://" not in job.summary and all(block.startswith("<") for block in job.summary.strip().split("\n\n"))
+    assert (job.code, job.outputs["result"], job.outputs["exit-code"]) == (0, "Deleted", "0")
+    assert job.previews == {42: {field: DELETED[field] for field in ("number", "outcome", "result", "exitCode", "message", "stacks", "execution")}}
+    answer(noting, result="NothingToDo", exitCode=0, warnings=[], previews=[])
+    assert run_as_typed(noting, github, "schedule", None, PREVIEWS).outputs == {"result": "NothingToDo", "exit-code": "0", "json": "[]"}
 
 
-def test_a_dry_run_does_not_call_the_data_deleted(github, noting):
-    planned = DELETED | {"outcome": "wouldBeDeleted", "result": "DryRun", "headline": "would be deleted", "deletedData": ["Shop-pr-42: table Orders"]}
-    answer(noting, result="DryRun", exitCode=0, previews=[planned])
-    assert "Data that would be deleted" in run_as_typed(noting, github, "schedule", None, PREVIEWS | {"dry-run": "true"}).summary
-
-
-def test_a_night_without_previews_succeeds_and_an_error_of_the_command_fails_the_job(github, noting):
-    answer(noting, result="NothingToDo", exitCode=0)
+def test_the_action_reports_a_command_that_has_crashed(github, noting):
     job = run_as_typed(noting, github, "schedule", None, PREVIEWS)
-    assert (job.code, job.outputs) == (0, {"result": "NothingToDo", "exit-code": "0", "json": "[]"})
-    answer(noting, result="InvalidRequest", exitCode=1, message="--lock-wait is too long")
-    job = run_as_typed(noting, github, "schedule", None, PREVIEWS)
-    assert (job.code, job.outputs["result"], job.annotations("error")) == (1, "InvalidRequest", ["InvalidRequest: lock-wait is too long"])
+    assert (job.code, job.outputs["result"]) == (1, "Error") and "ended without a result" in job.summary
 
 
 @pytest.mark.parametrize(("inputs", "words"), [
@@ -166,10 +140,13 @@ def test_the_step_knows_exactly_the_inputs_that_the_action_declares():
     assert list(NAMES) == list(yaml.safe_load((ACTION / "action.yml").read_text())["inputs"])
 
 
-def test_one_page_has_the_workflow_and_it_begins_with_a_dry_run():
-    copies = [workflow for page in [ROOT / "README.md", ACTION / "README.md", *ROOT.glob("docs/**/*.md")] for workflow in workflows_in(page)]
-    assert copies == [guide_workflow()]
-    assert guide_workflow()["jobs"]["teardown"]["steps"][-1]["with"] == guide_inputs() | {"dry-run": "true"}
+def test_one_page_has_the_workflow_and_the_actions_example_has_its_flags():
+    pages = [ROOT / "README.md", ACTION / "README.md", *ROOT.glob("docs/**/*.md")]
+    assert [example for page in pages for example in examples_in(page) if "jobs" in example] == [guide_workflow()]
+    command = shlex.split(guide_workflow()["jobs"]["teardown"]["steps"][-1]["run"].partition(" previews delete ")[2].replace("\\\n", ""))
+    inputs = action_inputs()
+    flags = [word for name, value in inputs.items() if name != "previews" for word in (f"--{name}", value) if word != "true"]
+    assert command == [inputs["previews"], "--dry-run", "--yes", "--if-exists", *flags]
 
 
 def test_the_workflow_has_three_events_and_no_more_rights_than_it_needs():
@@ -180,7 +157,9 @@ def test_the_workflow_has_three_events_and_no_more_rights_than_it_needs():
     assert workflow["permissions"] == {"id-token": "write", "pull-requests": "write"}
     [job] = workflow["jobs"].values()
     assert "permissions" not in job and "role-duration-seconds" in job["steps"][0]["with"]
-    assert [step for step in job["steps"] if "run" in step or "checkout" in step["uses"]] == []
+    # No text of a pull request can become a part of the script, and the only action is the one that Ebb's own workflows pin.
+    sign_in, delete = job["steps"]
+    assert "${{" not in delete["run"] and f"uses: {sign_in['uses']} #" in (ROOT / ".github/workflows/conformance.yml").read_text()
 
 
 def test_a_cancelled_job_says_what_goes_on(github, noting):

@@ -9,8 +9,7 @@ import pytest
 from app import ACCOUNT, REGION, STATE_BUCKET, App, error, message, outcome
 from emulator import Emulator, seed, until
 from github_action import action
-from other_account import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
-from render import render
+from other_account import OTHER, TARGET, OtherStack, add_second_account, answer_to, with_parameter
 
 
 @pytest.fixture(scope="module")
@@ -19,14 +18,7 @@ def narrow():
     with Emulator(iam=True, wait_scale=0.05) as emulator:
         app = App.with_its_own_rights(emulator, ExtendedRights="false", ProtectTag="keep", DenyStacks="Prod*",
                                       AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER)
-        s3, cloudformation = emulator.client("s3", account=OTHER), emulator.client("cloudformation", account=OTHER)
-        s3.create_bucket(Bucket=STATE)
-        s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
-        values = {"AppAccount": ACCOUNT, "AppRegion": REGION, "ExtendedRights": "false"}
-        cloudformation.create_stack(
-            StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
-            Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in values.items()])
-        until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "CREATE_COMPLETE")
+        add_second_account(emulator, ExtendedRights="false")
         yield app
 
 

@@ -81,8 +81,12 @@ runs:
       name: Download ebb
       if: steps.source.outputs.hash
       shell: bash
-      run: python3 "$GITHUB_ACTION_PATH/download.py"
+      # The step starts what it has downloaded, which must not be able to sign in to the repository's other roles.
+      run: |
+        unset ACTIONS_ID_TOKEN_REQUEST_URL ACTIONS_ID_TOKEN_REQUEST_TOKEN
+        exec python3 "$GITHUB_ACTION_PATH/download.py"
       env:
+        EBB_INPUTS: ${{ toJSON(inputs) }}
         # In a composite action, only `env` gets these two: https://github.com/actions/runner/issues/2473
         EBB_REPOSITORY: ${{ github.action_repository }}
         EBB_REF: ${{ github.action_ref }}
@@ -119,8 +123,11 @@ runs:
     - id: teardown
       name: Tear down
       shell: bash
-      run: PATH="$PATH:$RUNNER_TEMP/ebb/bin" python3 "$GITHUB_ACTION_PATH/teardown.py"
+      run: |
+        [ -z "$EBB_IS_SERVED" ] || unset ACTIONS_ID_TOKEN_REQUEST_URL ACTIONS_ID_TOKEN_REQUEST_TOKEN
+        PATH="$PATH:$RUNNER_TEMP/ebb/bin" exec python3 "$GITHUB_ACTION_PATH/teardown.py"
       env:
+        EBB_IS_SERVED: ${{ steps.release.outputs.served }}
         # No input becomes a part of a script.
         EBB_INPUTS: ${{ toJSON(inputs) }}
         # With previews, ebb asks GitHub about pull requests, and comments on them.

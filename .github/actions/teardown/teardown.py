@@ -1,4 +1,4 @@
-"""The step of the GitHub Action: runs `ebb` with the inputs in EBB_INPUTS, then writes the job summary and the step's outputs."""
+"""The step of the GitHub Action: runs `ebb` with the inputs in EBB_INPUTS, then writes the step's outputs."""
 
 from __future__ import annotations
 

@@ -8,11 +8,11 @@ import secrets
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from typing import Any
 
-from .inputs import Inputs
+from .inputs import NAMES, Inputs
 
 Json = dict[str, Any]
 
@@ -22,22 +22,27 @@ class Ended:
     code: int
     # The lines of --json. There is at least one.
     outputs: list[Json]
+    # Whether ebb has printed none, so that the only line is the action's own.
+    has_crashed: bool = False
 
 
-def run(arguments: list[str], inputs: Inputs, *, asks_github: bool = False) -> Ended:
-    """The progress of ebb is written to the log. Only a command that asks GitHub gets the job's token."""
+def run(arguments: list[str], inputs: Inputs, *, is_for_previews: bool = False) -> Ended:
+    """The progress of ebb is written to the log. Only the command for previews gets the job's token, and speaks to the runner itself."""
     environment = dict(os.environ)
-    if not asks_github:
+    if is_for_previews:
+        environment["EBB_ACTION_INPUTS"] = " ".join(NAMES)
+    else:
         environment.pop("GITHUB_TOKEN", None)
     if external_id := inputs.text("external-id"):
         environment["EBB_EXTERNAL_ID"] = external_id
-    with _as_plain_text():
+    with nullcontext() if is_for_previews else _as_plain_text():
         done = subprocess.run(["ebb", *arguments], env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=sys.stdout,
                               encoding="utf-8", errors="replace", check=False)
     outputs = [json.loads(line) for line in done.stdout.split("\n") if line.startswith("{")]
     if not outputs:
         code = done.returncode or 1
-        return Ended(code, [{"result": "Error", "exitCode": code, "message": "ebb ended without a result. The log of this step says why."}])
+        crash = {"result": "Error", "exitCode": code, "message": "ebb ended without a result. The log of this step says why."}
+        return Ended(code, [crash], has_crashed=True)
     return Ended(done.returncode, outputs)
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import difflib
 import json
-import re
 
 # The inputs of action.yml. Python's own library cannot read that file, so a test compares the two.
 NAMES = ("previews", "stack", "stack-region", "if-exists", "dry-run", "grace", "delete-everything", "delete-data", "delete-retained",
@@ -13,8 +12,6 @@ NAMES = ("previews", "stack", "stack-region", "if-exists", "dry-run", "grace", "
 # Inputs that are flags of ebb with the same name.
 _SWITCHES = ("delete-everything", "delete-data", "delete-retained", "delete-logs", "remove-protection", "if-exists")
 _VALUES = ("grace", "lock-wait", "stack-region", "state-bucket", "state-prefix", "app-name", "app-account", "role-arn")
-# A command in backticks, or else the flag of an input.
-_COMMAND_OR_FLAG = re.compile(rf"(`ebb [^`]*`)|(?<![\w-])--({'|'.join(NAMES)})(?![\w-])")
 
 
 class InputError(Exception):
@@ -53,11 +50,6 @@ class Inputs:
         values = {name: self.text(name) for name in _VALUES} | {"region": self.text("app-region")}
         switches = [f"--{name}" for name in _SWITCHES if self.is_on(name)]
         return ["--json", *(f"--{name}={value}" for name, value in values.items() if value), *switches]
-
-
-def with_input_names(message: str) -> str:
-    """Writes `lock-wait` for `--lock-wait`. A command in the message stays as it is, so that it can be pasted."""
-    return _COMMAND_OR_FLAG.sub(lambda found: found[1] or found[2], message)
 
 
 def _suggestion(unknown: str) -> str:
