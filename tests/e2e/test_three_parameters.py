@@ -165,7 +165,7 @@ def test_a_merged_preview_goes_with_its_data_and_one_that_cannot_go_sends_a_mail
     preview = merged(app, github, 42, "Shop-pr-42-Data")
     job = run(app, workflow, github, tmp_path)
     assert (job.code, in_aws(preview)) == (0, ["queue", "table"]) and "<td>would be deleted" in job.summary
-    assert "ACTIONS_ID_TOKEN" not in (tmp_path / "variables").read_text()
+    assert job.annotations("notice")[0].startswith("This was a dry run") and "ACTIONS_ID_TOKEN" not in (tmp_path / "variables").read_text()
 
     protected = merged(app, github, 43, "Shop-pr-43-Data")
     github.asked.clear()
@@ -325,6 +325,23 @@ def test_a_job_deletes_in_a_second_account_only_if_its_workflow_names_it(team: S
     job = run(app, without_dry_run(workflow_in(printed)), github, tmp_path, 50)
     assert (job.code, in_aws(far), job.annotations("notice") + job.annotations("warning")) == (0, [], [])
     assert job.summary.count("<tr>") == 2 and f"<td>{OTHER}</td>" in job.summary
+
+
+def test_a_keep_or_an_unreadable_account_holds_a_preview_in_both_accounts(team: SetUp, github: GitHub, tmp_path: Path) -> None:
+    app, ebb = team.app, Command(ARTIFACTS / "ebb", team.app.emulator.endpoint, tmp_path)
+    workflow = without_dry_run(workflow_in(succeeded(on(app.emulator)("infra/configure"))))
+    data, api = merged(app, github, 52, "Shop-pr-52-Data"), OtherStack(app.emulator, "Shop-pr-52-Api")
+    seed.queue(api, "Jobs")
+    api.write(lastModified=days_ago(2))
+    assert ebb("keep", api.name, "--for", "3d", "--account", OTHER).code == 0
+    job = run(app, workflow, github, tmp_path, 52)
+    assert (job.code, in_aws(data), in_aws(api)) == (0, ["queue", "table"], ["queue"]) and "with its stacks in another account" in job.summary
+
+    assert ebb("release", api.name, "--account", OTHER).code == 0
+    job = run(app, workflow.replace(OTHER, f"{OTHER},111111111111"), github, tmp_path, 52)
+    [error] = job.annotations("error")
+    assert (job.code, in_aws(data)) == (1, ["queue", "table"]) and "take it out of --account" in error
+    assert (run(app, workflow, github, tmp_path, 52).code, in_aws(data), in_aws(api)) == (0, [], [])
 
 
 def test_configure_names_the_schedule_that_it_breaks(team: SetUp, tmp_path: Path) -> None:

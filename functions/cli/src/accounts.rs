@@ -10,7 +10,7 @@ use crate::error::{Error, ExitCode, Result};
 use crate::screen::Screen;
 
 /// Each question starts a function, and a new account may run only ten of them.
-const AT_ONCE: usize = 4;
+pub(crate) const AT_ONCE: usize = 4;
 
 /// What one place has answered.
 pub(crate) struct OfPlace<T> {

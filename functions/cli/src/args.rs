@@ -44,7 +44,8 @@ pub(crate) struct PlaceFlags {
     /// The account of the stack. Ebb's own is the default, and needs no role
     #[arg(long, value_name = "ID", value_parser = account, action = ArgAction::Set, conflicts_with = "role_arn", help_heading = WHERE)]
     account: Vec<String>,
-    /// The name of the role through which Ebb reaches another --account [default: ebb-target, or the only one that Ebb may use there]
+    /// The name of the role through which Ebb reaches another --account. If Ebb may not use the default, it takes the first that
+    /// it may use there [default: ebb-target]
     #[arg(long, value_name = "NAME", requires = "account", help_heading = WHERE)]
     pub(crate) role_name: Option<String>,
     /// The role through which Ebb reaches another account, in place of --account
@@ -81,17 +82,13 @@ pub(crate) struct Home<'a> {
 
 impl Home<'_> {
     /// Returns the role through which Ebb reaches an account for which no one has named a role: the usual one, unless
-    /// `AllowedTargetRoles` only has one with another name there.
+    /// `AllowedTargetRoles` only has others there. Then it is the first of those.
     fn role_in(&self, account: &str) -> String {
         let begin = format!("arn:{}:iam::{account}:role/", self.partition);
         let usual = format!("{begin}{DEFAULT_ROLE}");
         let allows_usual = glob::exact(self.target_roles).is_ok_and(|allowed| allowed.is_match(&usual));
-        let named =
-            Vec::from_iter(self.target_roles.iter().filter(|role| role.starts_with(&begin) && !role.contains(['*', '?'])));
-        match named[..] {
-            [only] if !allows_usual => only.clone(),
-            _ => usual,
-        }
+        let named = self.target_roles.iter().find(|role| role.starts_with(&begin) && !role.contains(['*', '?']));
+        named.filter(|_| !allows_usual).cloned().unwrap_or(usual)
     }
 }
 
@@ -188,13 +185,13 @@ mod tests {
     }
 
     #[test]
-    fn an_account_is_reached_by_its_only_allowed_role_unless_the_usual_one_is_allowed() {
+    fn an_account_is_reached_by_its_first_allowed_role_unless_the_usual_one_is_allowed() {
         let role = |account: &str, name: &str| format!("arn:aws:iam::{account}:role/{name}");
         let other = "210987654321";
         for (allowed, expected) in [
             (vec![role(other, "previews"), role("111111111111", "more")], "previews"),
             (vec![role(other, "previews"), role("*", DEFAULT_ROLE)], DEFAULT_ROLE),
-            (vec![role(other, "previews"), role(other, "more")], DEFAULT_ROLE),
+            (vec![role(other, "previews"), role(other, "more")], "previews"),
             (vec![role(other, "team-*")], DEFAULT_ROLE),
         ] {
             assert_eq!(Home { partition: "aws", account: None, target_roles: &allowed }.role_in(other), role(other, expected));

@@ -12,12 +12,11 @@ use ebb_model::{Instant, StackRef, root_of};
 use futures::{StreamExt, stream};
 
 use super::{Findings, Health};
+use crate::accounts::AT_ONCE;
 use crate::app::App;
 use crate::{advice, aws, clock};
 
 const MAX_NAMED: usize = 5;
-/// Each question starts a function, and a new account may run only ten of them.
-const AT_ONCE: usize = 4;
 const PROVIDER: &str = "token.actions.githubusercontent.com";
 /// The audience that the role's trust policy asks for.
 const AUDIENCE: &str = "sts.amazonaws.com";

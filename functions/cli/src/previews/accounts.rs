@@ -1,8 +1,10 @@
 //! Takes a run through its accounts, one after the other, so that it needs no more of Lambda than a run in one account. Each account has
-//! its own states, keeps and records, and an account that fails hides no other.
+//! its own states, keeps and records.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 
+use ebb_api::previews::Wanted;
 use ebb_api::query::Place;
 use ebb_engine::previews::next::Mode;
 use ebb_engine::previews::records;
@@ -10,10 +12,13 @@ use ebb_github::GitHub;
 use ebb_model::RunResult;
 use ebb_model::pull_request::Patterns;
 use ebb_render::previews::{Outcome, Row, Words};
+use futures::{StreamExt, stream};
 
 use super::args::{DeleteArgs, Which};
+use super::elsewhere::Elsewhere;
 use super::reach::Reach;
 use super::{End, Job};
+use crate::accounts::AT_ONCE;
 use crate::advice;
 use crate::app::App;
 use crate::error::{Error, Result};
@@ -44,11 +49,12 @@ pub(super) fn places(which: &Which, app: &App) -> Result<Vec<Place>> {
 impl Run<'_> {
     /// Plans or deletes in every account. With the rows of an `agreed` plan, it deletes nothing else.
     pub(super) async fn everywhere(&self, mode: Mode, agreed: Option<&[Row]>) -> Result<End> {
-        let (mut all, mut accounts) = (End::default(), Vec::new());
+        let mut all = End::default();
         let has_several = self.places.len() > 1;
-        for place in &self.places {
+        let found =
+            if has_several { self.find_previews(&mut all.notes).await? } else { vec![(&self.places[0], BTreeSet::new())] };
+        for &(place, _) in &found {
             let account = self.app.account_of(place);
-            accounts.push(account);
             if all.is_stopped {
                 all.notes.push(format!("Ebb has not looked in account {account}, because the run was stopped."));
                 continue;
@@ -57,11 +63,12 @@ impl Run<'_> {
             let mut job = self.job(place, mode);
             job.agreed = agreed
                 .map(|rows| rows.iter().filter(|row| row.account == shown).map(|row| (row.number(), row.clone())).collect());
+            for (other, numbers) in found.iter().filter(|(other, _)| *other != place) {
+                job.elsewhere.push(Elsewhere { job: self.job(other, Mode::Plan), numbers: numbers.clone() });
+            }
             match job.run().await {
                 Ok(end) => all.add(end, shown),
                 Err(error) if !has_several => return Err(error),
-                // An Ebb that only serves other accounts needs no bucket in its own.
-                Err(error) if error.result == RunResult::BucketNotFound && self.may_lack_bucket(place) => {}
                 Err(error) => all.add(End { errors: vec![error], ..End::default() }, shown),
             }
         }
@@ -70,12 +77,14 @@ impl Run<'_> {
             let fix = "If there are previews, compare the patterns with the names in ebb list. Case matters.";
             all.warnings.insert(0, format!("No stack fits {patterns}. {fix}"));
         }
-        if self.number.is_some() {
+        if self.number.is_some() && all.errors.is_empty() {
             drop_accounts_without_preview(&mut all.rows);
         }
         all.rows.sort_by_key(Row::number);
+        let accounts = self.places.iter().map(|place| self.app.account_of(place)).collect();
         let reach = Reach { repository: self.repository, patterns: self.patterns, accounts, region: self.region() };
         all.notes.extend(reach.gaps(&self.app.installation));
+        all.warnings.extend(reach.not_allowed(&self.app.installation));
         Ok(all)
     }
 
@@ -83,8 +92,35 @@ impl Run<'_> {
         self.which.at.stack_region.as_deref()
     }
 
-    fn may_lack_bucket(&self, place: &Place) -> bool {
-        self.app.installation.may_lack_bucket && place.target.is_none() && place.bucket.is_none()
+    /// Returns each place that has a state bucket, with the numbers of its previews. Fails if an account cannot be read, because it
+    /// may have a kept stack of any preview.
+    async fn find_previews(&self, notes: &mut Vec<String>) -> Result<Vec<(&Place, BTreeSet<u64>)>> {
+        let list = async |place: &Place| {
+            let job = self.job(place, Mode::Plan);
+            let wanted = Wanted { leftovers: job.first_leftovers(), ..Wanted::default() };
+            job.list(self.number.map(|number| BTreeSet::from([number])), wanted).await
+        };
+        let listings: Vec<_> = stream::iter(&self.places).map(list).buffered(AT_ONCE).collect().await;
+        let has_any_bucket = listings.iter().any(Result::is_ok);
+        let mut found = Vec::new();
+        for (place, listing) in self.places.iter().zip(listings) {
+            let account = self.app.account_of(place);
+            match listing {
+                Ok(listing) => found.push((place, listing.previews.iter().map(|preview| preview.number).collect())),
+                // cdkd has not deployed there yet, or Ebb only serves other accounts.
+                Err(error) if error.result == RunResult::BucketNotFound && place.bucket.is_none() && has_any_bucket => {
+                    notes.push(format!("Ebb has not looked in account {account}, in which it has found no state bucket."));
+                }
+                Err(error) => {
+                    let fix = "Nothing was deleted, because a preview may have a kept stack there. Mend that, or take it out of --account";
+                    return Err(Error {
+                        message: format!("account {account} cannot be read: {}. {fix}", error.message),
+                        ..error
+                    });
+                }
+            }
+        }
+        Ok(found)
     }
 
     fn job(&self, place: &Place, mode: Mode) -> Job<'_> {
@@ -100,6 +136,7 @@ impl Run<'_> {
             agreed: None,
             patterns,
             place: place.clone(),
+            elsewhere: Vec::new(),
             scope: records::scope(patterns, self.region()),
             words: Words { ebb: advice::ebb(&app.global), place: place.clone(), is_close, is_plan: mode != Mode::Delete },
             orders: Cell::new(delete.map_or_default(|delete| delete.orders(mode, number))),

@@ -89,6 +89,11 @@ impl Job<'_> {
         self.look_at(numbers, Wanted { leftovers, is_first_look: true, ..Wanted::default() }, false).await
     }
 
+    /// Looks at these previews for the sake of another account's run.
+    pub(super) async fn look_only(&self, numbers: BTreeSet<u64>) -> Result<Look> {
+        self.look_at(Some(numbers), Wanted { leftovers: self.first_leftovers(), ..Wanted::default() }, false).await
+    }
+
     /// Looks at previews that were due with these dates. It also asks about those that are gone, because they may be reopened.
     pub(super) async fn look_again(&self, dates: Vec<(u64, Option<MadeWithin>)>) -> Result<Look> {
         let numbers = dates.iter().map(|(number, _)| *number).collect();

@@ -5,6 +5,7 @@
 //! | `args` | the flags, and the options that they set |
 //! | `owner` | the patterns, and the repository that decides about them |
 //! | `accounts` | the whole run: one account after the other |
+//! | `elsewhere` | what a preview's stacks in another account hold |
 //! | `reach` | where the run has not looked |
 //! | `look` | the list of stacks, and GitHub's answer for each preview |
 //! | `work` | one preview on its way, and the words for its end |
@@ -15,6 +16,7 @@
 
 mod accounts;
 mod args;
+mod elsewhere;
 mod look;
 mod owner;
 mod queue;
@@ -59,6 +61,7 @@ struct Job<'a> {
     agreed: Option<BTreeMap<u64, Row>>,
     patterns: &'a Patterns,
     place: Place,
+    elsewhere: Vec<elsewhere::Elsewhere<'a>>,
     scope: String,
     words: Words,
     /// It has the parameter `MaxStacks` from the first look on.
@@ -104,7 +107,12 @@ pub(crate) async fn previews(args: &PreviewsArgs, global: &Global, screen: &Scre
     if delete.is_some_and(|delete| delete.yes && !delete.dry_run) {
         return Ok(show::end(app.asking_for_caller(run.everywhere(Mode::Delete, None)).await?, Tense::Done, screen, job));
     }
-    let plan = run.everywhere(Mode::Plan, None).await?;
+    let mut plan = run.everywhere(Mode::Plan, None).await?;
+    // A workflow that someone has left as a dry run would be green, and look like one that deletes.
+    if job.is_some() && delete.is_some_and(|delete| delete.dry_run) {
+        plan.notes
+            .insert(0, "This was a dry run, so nothing was deleted. To delete, remove --dry-run from the workflow.".to_owned());
+    }
     let due = plan.rows.iter().filter(|row| row.verdict.outcome == Outcome::WouldBeDeleted).count();
     if delete.is_none_or(|delete| delete.dry_run) || due == 0 {
         return Ok(show::end(plan, Tense::Plan, screen, job));

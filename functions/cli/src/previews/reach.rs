@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use ebb_api::query::Installation;
 use ebb_model::pull_request::Patterns;
+use ebb_model::text::glob;
 use ebb_model::{account_of_role, is_account};
 
 /// What a run has covered.
@@ -43,6 +44,23 @@ impl Reach<'_> {
         gaps.extend(self.region.map(|region| format!("Ebb has not looked in other regions than {region}.")));
         gaps
     }
+
+    /// Returns a warning if Ebb may delete no stack of some patterns. One parameter then allows all that the workflow asks for.
+    pub(super) fn not_allowed(&self, installation: &Installation) -> Option<String> {
+        let mut allowed = installation.allowed_stacks.clone();
+        allowed.extend(installation.previews.iter().flat_map(|owned| owned.patterns.with_number(glob::DIGITS)));
+        let mut refused = Vec::new();
+        for (word, pattern) in self.patterns.words().iter().zip(self.patterns.with_number(glob::DIGITS)) {
+            if !allowed.iter().any(|allowed| glob::may_overlap(allowed, &pattern)) {
+                refused.push(word.as_str());
+            }
+        }
+        let is_first =
+            installation.previews.first().is_none_or(|first| first.repository.is_none() || first.is_of(self.repository));
+        let parameter = if is_first { "Previews" } else { "OtherRepositories" };
+        let refused = Some(refused.join(" ")).filter(|refused| !refused.is_empty())?;
+        Some(format!("Ebb may delete no stack of {refused}. Its administrator allows that with the parameter {parameter}."))
+    }
 }
 
 #[cfg(test)]
@@ -65,6 +83,29 @@ mod tests {
         };
         let patterns = &Patterns::from_parameter(patterns).unwrap();
         Reach { repository: "acme/shop", patterns, accounts: accounts.to_vec(), region: None }.gaps(&installation).concat()
+    }
+
+    #[test]
+    fn a_pattern_that_no_parameter_allows_gets_the_parameter_of_its_repository() {
+        let previews = vec![OwnedPatterns::other("acme/shop=Shop-{number}").unwrap()];
+        let installation = Installation { previews, allowed_stacks: vec!["Dev*".to_owned()], ..Installation::default() };
+        for (repository, patterns, expected) in [
+            ("acme/shop", "Shop-{number} Dev-{number}", None),
+            (
+                "acme/shop",
+                "Shop-{number} Admin-{number}",
+                Some("Admin-{number}. Its administrator allows that with the parameter Previews."),
+            ),
+            (
+                "acme/blog",
+                "Blog-{number}",
+                Some("Blog-{number}. Its administrator allows that with the parameter OtherRepositories."),
+            ),
+        ] {
+            let patterns = &Patterns::from_parameter(patterns).unwrap();
+            let warning = Reach { repository, patterns, accounts: Vec::new(), region: None }.not_allowed(&installation);
+            assert_eq!(warning, expected.map(|end| format!("Ebb may delete no stack of {end}")));
+        }
     }
 
     #[test]

@@ -29,13 +29,16 @@ pub(super) fn end(mut end: End, tense: Tense, screen: &Screen, job: Option<&GitH
 /// The texts name flags, but whoever uses the Action has set inputs.
 fn reword(end: &mut End, job: &GitHubJob) {
     let of_rows = end.rows.iter_mut().flat_map(|row| row.warnings.iter_mut().chain([&mut row.verdict.details]));
-    for message in of_rows.chain(&mut end.warnings).chain(end.errors.iter_mut().map(|error| &mut error.message)) {
+    for message in
+        of_rows.chain(&mut end.warnings).chain(&mut end.notes).chain(end.errors.iter_mut().map(|error| &mut error.message))
+    {
         *message = job.in_readers_words(message);
     }
 }
 
 fn annotations(end: &End) -> Vec<(Level, String)> {
-    let mut annotations = Vec::from_iter(warnings(end).into_iter().map(|warning| (Level::Warning, warning)));
+    let mut annotations = Vec::from_iter(end.errors.iter().map(|error| (Level::Error, text::sentence(&error.message))));
+    annotations.extend(end.warnings.iter().map(|warning| (Level::Warning, warning.clone())));
     for (n, row) in end.rows.iter().enumerate() {
         if let Some(level) = row.verdict.level.filter(|_| !is_repeated(&end.rows, n)) {
             annotations.push((level, format!("{}. {}", row.title(), row.verdict.details).trim_end().to_owned()));

@@ -50,12 +50,14 @@ impl Job<'_> {
         }
         let (mut works, others): (Vec<Work>, Vec<Work>) =
             works.into_iter().partition(|work| work.case.is_due() && !self.is_stopped());
+        let held = self.take_held_elsewhere(&mut works).await;
         let mut back = match self.run_sweep(step, &mut works, plan).await {
             Err(error) => Back::failed(works, &error),
             Ok(()) if self.is_real() && !works.is_empty() => self.see_again(works).await,
             Ok(()) => Back { going_on: works, ..Back::default() },
         };
         back.going_on.extend(others);
+        back.ended.extend(held);
         back
     }
 

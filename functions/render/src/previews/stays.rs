@@ -63,6 +63,13 @@ impl Words {
         }
     }
 
+    /// For the due part of a preview whose stacks in this other account stay whole.
+    pub fn stays_with_account(&self, account: &str) -> Verdict {
+        let details = format!("Its stacks in account {account} stay, and may need these. The first run after that deletes them.");
+        let waiting = Verdict::new(Outcome::Waiting, "stays with its stacks in another account");
+        Verdict { public: "The first run that may delete those deletes these, too.", ..waiting.saying(Level::Notice, details) }
+    }
+
     fn locked(&self, stack: &StackRef, lock: &Lock) -> Verdict {
         let holder = match lock.holder.as_str() {
             _ if lock.is_of_ebb => "A teardown of Ebb",
