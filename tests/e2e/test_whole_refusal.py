@@ -42,8 +42,8 @@ def with_data(app, name):
 
 
 @pytest.mark.parametrize(("name", "allow", "destroy", "left"), [
-    ("Mine", "To allow that", "Then, to tear it down", ["Orders"]),
-    ("Yours", "To also allow deleting", "Then, to delete it with what it retains", []),
+    ("Mine", "To allow that", "Once that is allowed", ["Orders"]),
+    ("Yours", "To also allow deleting", "Once both are allowed", []),
 ])
 def test_one_change_and_one_delete_follow_the_refusal(strict, ebb, name, allow, destroy, left):
     stack = with_data(strict, name)
@@ -62,3 +62,13 @@ def test_several_stacks_get_one_command_and_a_denied_one_gets_none(strict, ebb):
     assert settings == ["AllowStacks=Dev*,One,Two", "AllowedRegions=eu-west-1,us-east-1"]
     denied = ebb("destroy", "Prod", "--yes")
     assert "infra/configure" not in denied.out and "--remove-protection" not in denied.out
+
+
+def test_the_leftovers_of_a_stack_that_is_no_longer_allowed_need_one_change(strict, ebb):
+    stack = with_data(strict, "Old")
+    configure(strict, "infra/configure AllowStacks=Old AllowedRegions=")
+    assert ebb("destroy", "Old", "--yes", "--remove-protection", "--delete-data").code == 0
+    configure(strict, "infra/configure")
+    refusal = ebb("leftovers", "delete", "Old", "--yes")
+    configure(strict, refusal.command("To also allow deleting"))
+    assert (ebb.shell(refusal.command("Once both are allowed") + " --yes").code, stack.survivors()) == (0, [])

@@ -210,6 +210,9 @@ impl<'a> Ends<'a> {
         if refused > 1 && global.app_account.is_none() {
             screen.gap();
             screen.command("To allow all of them with one change", &advice::ebb(global).configure(&all.settings()));
+            if let Some(settings) = all.settings_with_retained() {
+                screen.command("To also allow deleting what they retain", &advice::ebb(global).configure(&settings));
+            }
         }
     }
 

@@ -40,18 +40,29 @@ impl Allowing {
     /// Adds what would allow another request, so that one change of the parameters allows both.
     pub fn add(&mut self, other: &Allowing) {
         for (name, value) in &other.parameters {
-            let own = self.parameters.entry(name.clone()).or_insert_with(|| value.clone());
-            for pattern in value.split(',') {
-                if own.split(',').all(|known| known != pattern) {
-                    own.extend([",", pattern]);
-                }
-            }
+            add_patterns(self.parameters.entry(name.clone()).or_insert_with(|| value.clone()), value);
+        }
+        if let Some(value) = &other.for_retained {
+            add_patterns(self.for_retained.get_or_insert_with(|| value.clone()), value);
         }
     }
 
     /// Returns the arguments of `infra/configure`.
     pub fn settings(&self) -> Vec<String> {
         self.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect()
+    }
+
+    /// Returns the arguments that also allow deleting what is retained, or `None` if they would be the same.
+    pub fn settings_with_retained(&self) -> Option<Vec<String>> {
+        Some([self.settings(), vec![format!("AllowDeleteRetained={}", self.for_retained.as_ref()?)]].concat())
+    }
+}
+
+fn add_patterns(list: &mut String, more: &str) {
+    for pattern in more.split(',') {
+        if list.split(',').all(|known| known != pattern) {
+            list.extend([",", pattern]);
+        }
     }
 }
 

@@ -209,10 +209,8 @@ impl<'a> Ways<'a> {
         // A sender's profile is signed in to another account than Ebb's.
         let allowing = self.cause.output.and_then(|output| output.allowing.as_deref());
         let Some(allowing) = allowing.filter(|_| self.ebb.app_account.is_none()) else { return hints };
-        let mut settings = allowing.settings();
-        hints.push(Hint::new(Purpose::Allow, Action::Configure(settings.clone())));
-        if let Some(value) = &allowing.for_retained {
-            settings.push(format!("AllowDeleteRetained={value}"));
+        hints.push(Hint::new(Purpose::Allow, Action::Configure(allowing.settings())));
+        if let Some(settings) = allowing.settings_with_retained() {
             hints.push(Hint::new(Purpose::AllowRetained, Action::Configure(settings)));
         }
         hints

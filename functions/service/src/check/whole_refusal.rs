@@ -42,7 +42,7 @@ impl Refused<'_> {
         // With these guardrails, only the role and the sender can still forbid a look at the bucket.
         let allowing_all = deps.guardrails.allowing_all();
         let is_early = EARLY.iter().any(|early| refusal.is(*early));
-        if !is_early || request.scope() != Scope::Stack || allowing_all.check_request(request, home).is_err() {
+        if !is_early || allowing_all.check_request(request, home).is_err() {
             return refusal;
         }
         let Ok(run) = new_run(&deps.services, &deps.guardrails, request, self.execution, self.started_at).await else {
@@ -53,6 +53,11 @@ impl Refused<'_> {
         }
         let in_its_region = Request { region: Some(run.region.clone()), ..request.clone() };
         let mut refusal = deps.guardrails.check_allowed(&in_its_region).err().unwrap_or(refusal);
+        // Most leftovers are what a policy has retained.
+        if request.scope() == Scope::Leftovers {
+            self.offer(&Lacks { delete_retained: !request.options.delete_retained, ..Lacks::default() }, &mut refusal);
+            return refusal;
+        }
         match self.survey(&run).await {
             Ok(Some(survey)) => self.offer(&Lacks::in_survey(&survey, &run), &mut refusal),
             Err(cause) if cause.run_result == RunResult::Refused && !refusal.is(Refusal::TerminationProtection) => {
@@ -77,7 +82,8 @@ impl Refused<'_> {
     fn offer(&self, lacks: &Lacks, refusal: &mut RunError) {
         let guardrails = &self.deps.guardrails;
         let is_allowed = |choice: &Choice| choice.options().all(|option| !guardrails.denies_option(option));
-        let verb = if refusal.is(Refusal::TerminationProtection) { "To tear it down" } else { "Then, to tear it down" };
+        let verb =
+            if refusal.is(Refusal::TerminationProtection) { "To tear it down" } else { "Once that is allowed, to tear it down" };
         let mut choice = Choice { effect: verb.to_owned(), set: serde_json::Map::new() };
         if lacks.remove_protection {
             choice.effect += " in spite of its protection";
@@ -87,13 +93,17 @@ impl Refused<'_> {
             choice.effect += ", also if its buckets or other stores are not empty";
             choice = choice.and(RequestOption::DeleteData.field(), true);
         }
+        // The choice to start without the refused option would only meet the protection next.
+        if lacks.remove_protection && refusal.is(Refusal::AllowDeleteRetained) {
+            refusal.choices.clear();
+        }
         let is_new = !choice.set.is_empty() && refusal.choices.iter().all(|known| known.set != choice.set);
         if is_new && is_allowed(&choice) {
             refusal.choices.push(choice.clone());
         }
         // Whoever has to ask the administrator anyway can ask for both.
         let ErrorDetail::NotAllowed(allowing) = &mut refusal.detail else { return };
-        let effect = "Then, to delete it with what it retains, and with all its data".to_owned();
+        let effect = "Once both are allowed, to also delete what it retains, with all its data".to_owned();
         let choice = Choice { effect, ..choice }.and(RequestOption::DeleteData.field(), true);
         let choice = choice.and(RequestOption::DeleteRetained.field(), true);
         if lacks.delete_retained && is_allowed(&choice) {

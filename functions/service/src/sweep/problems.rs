@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_engine::sweep::select::Excluded;
 use ebb_engine::sweep::{Sweep, Tree};
-use ebb_model::{Bucket, Result, RunResult, StackKey};
+use ebb_model::{Bucket, Request, Result, RunResult, StackKey};
 use ebb_store::at_once;
 use ebb_store::bucket::retry::retry_transient;
 use ebb_store::cdkd::state_file;
@@ -61,7 +61,13 @@ impl Problems<'_> {
     /// Fails if a guardrail or a keep refuses the stack's teardown. Of a stack without a region, it checks only the name.
     async fn check_guardrails(&self, tree: &Tree) -> Result<()> {
         let (guardrails, clock) = (&self.deps.guardrails, &*self.deps.services.clock);
-        guardrails.check_stack(&tree.stack)?;
+        if guardrails.check_stack(&tree.stack).is_err() {
+            // This names the other parameters that the stack lacks, too.
+            let region = Some(tree.region.clone()).filter(|region| !region.is_empty());
+            let request =
+                Request { stack: tree.stack.clone(), region, options: self.sweep.options.clone(), ..Request::default() };
+            return guardrails.check_allowed(&request);
+        }
         if tree.region.is_empty() {
             return Ok(());
         }
