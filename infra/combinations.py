@@ -66,10 +66,13 @@ def conflicts_of_repositories(values: Settings) -> Iterator[Conflict]:
         if one.name.lower() == other.name.lower():
             yield names, f"{one.name} is named twice. Give it all its patterns in one place, separated by spaces."
         elif pairs:
+            rest = " ".join(pattern for pattern in one.patterns if pattern not in other.patterns)
+            is_move = one == found[0] and rest and pairs[0][0] == pairs[0][1]
             yield names, (
                 f"A stack can fit both {pairs[0][0]} of {one.name} and {pairs[0][1]} of {other.name}.\n"
                 "Every repository has a pull request 42, so a close in one would delete the other's open preview.\n"
-                "Give each pattern to one repository, and begin the names of its stacks with its own word. Previews has only those of Repository.")
+                "Give each pattern to one repository, and begin the names of its stacks with its own word. Previews has only those of Repository."
+                + (f"\nIf it is the pattern of {other.name}, add 'Previews={rest}' to this command." if is_move else ""))
     if len(entries(values)) > OTHER_REPOSITORIES or trust_size(found) > TRUST_POLICY:
         yield names, (
             f"The trust policy of the role has no room for these {len(found)} repositories: IAM allows it {TRUST_POLICY} characters.\n"

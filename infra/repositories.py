@@ -18,6 +18,11 @@ class Repository:
     branch: str
     patterns: tuple[str, ...]
 
+    @property
+    def entry(self) -> str:
+        """As OtherRepositories has it."""
+        return f"{self.name}{'' if self.branch == 'main' else f':{self.branch}'}={' '.join(self.patterns)}"
+
 
 def patterns(text: str) -> list[str]:
     return re.findall(r"[^\s,]+", text)

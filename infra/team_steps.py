@@ -41,8 +41,11 @@ class Installation:
 def print_changes(ebb: Installation) -> None:
     """Prints only the workflows that have changed, which would otherwise bury what an ordinary update has to say."""
     before, after = ebb.workflows(ebb.before), ebb.workflows(ebb.values)
-    for name in sorted({one.name for one in before} - {one.name for one in after} - {""}):
-        print(f"\n{name} can no longer assume Ebb's role, so remove its workflow. If it should have stayed, name it in OtherRepositories.")
+    if lost := [one for one in before if one.name and one.name not in {other.name for other in after}]:
+        print(f"\nA new value replaces the old one, so {' and '.join(one.name for one in lost)} can no longer assume Ebb's role.", end=" ")
+        both = ",".join([*entries(ebb.values), *(one.entry for one in lost)])
+        print(f"If that is a slip, run:{configure(ebb.app, {'OtherRepositories': both})}\n" if ebb.values.get("Repository") else "", end="")
+        print("Remove the workflow of a repository that you no longer name.")
     changed = {repository: text for repository, text in after.items() if before.get(repository) != text}
     if changed or ebb.before.get("Mail", "") != ebb.values.get("Mail", ""):
         print_steps(ebb, changed)
@@ -122,5 +125,5 @@ def workflow_steps(found: list[Repository]) -> list[str]:
         ("Give the workflow that deploys previews the line `concurrency: preview-${{ github.event.number }}`, and do not run it\n"
          f"for `closed`. Let it deploy all stacks of a preview each time. {GUIDE} says why."),
         "Run the new workflow by hand, in GitHub's tab Actions. Its summary says what would happen to each preview.",
-        "If that is right, remove the line `dry-run`. The job then deletes closed previews with all their data. You cannot undo that.",
+        "If that is right, remove the line `--dry-run`. The job then deletes closed previews with all their data. You cannot undo that.",
     ]

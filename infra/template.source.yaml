@@ -58,7 +58,7 @@ Parameters:
   OtherRepositories:
     Type: CommaDelimitedList
     Description: >-
-      Up to seven more repositories, each with the stacks of its pull requests, for example acme/blog=Blog-pr-{number}-*. Separate repositories
+      More repositories, of which about five fit into the trust policy, each with the stacks of its pull requests, for example acme/blog=Blog-pr-{number}-*. Separate repositories
       with commas, and the patterns of one with spaces. They count like Repository and Previews, and share that role. No stack may fit the
       patterns of two repositories.
     Default: ""
@@ -66,7 +66,8 @@ Parameters:
     AllowedPattern: '^$|^[A-Za-z0-9][A-Za-z0-9_-]{0,38}/(?!\.\.?(?:[:=]|$))[A-Za-z0-9._-]{1,100}(?<!\.[Gg][Ii][Tt])(:(?!refs/|[./-]|[^=]*(\.\.|/[./]))[A-Za-z0-9._/+-]{1,100}(?<![./]))?=[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?( +[A-Za-z]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\}([A-Za-z-]([A-Za-z0-9*?-]*[A-Za-z-])?\{number\})*([A-Za-z-][A-Za-z0-9*?-]*)?)*$'
     ConstraintDescription: >-
       entries such as acme/blog=Blog-pr-{number} Blog-pr-{number}-*,acme/docs:trunk=Docs-{number}-*, with commas between the repositories and
-      spaces between the patterns of one. The rules of Repository and Previews apply
+      spaces between the patterns of one. A repository has no .git, and its branch no refs/heads/. Each pattern begins with a letter,
+      and has {number} with no digit or wildcard beside it
   Mail:
     Type: String
     Description: >-

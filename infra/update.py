@@ -83,11 +83,12 @@ def refuse_while_running(stack: Stack | None) -> None:
 
 def print_commands_to_update(stack: Stack | None) -> None:
     """`stack` describes the installation before the update."""
-    if has_other_protocol(stack):
+    if stack and has_other_protocol(stack):
         print(f"\nUpdate every ebb command on your computers to {VERSION}. In a checkout: make install\n"
               f"The protocol number has changed, so Ebb refuses those of {installed_version(stack)}.\n"
-              "Only `ebb stop` and the commands with --app-account still work. A job that takes the installation's command needs no change.",
-              flush=True)
+              "Only `ebb stop` and the commands with --app-account still work.\n"
+              "A workflow that downloads the installation's command needs no change. If yours uses the GitHub Action, pin that to this\n"
+              f"version, or replace the workflow with the one that this prints:{configure(stack['StackName'], {})}", flush=True)
 
 
 def refuse_other_configure(stack: Stack, settings: Settings) -> None:

@@ -50,8 +50,8 @@ jobs:
           sha256sum --check <<<"$sum  ebb"
           chmod +x ebb
           exec ./ebb previews delete %reach \\
-            --dry-run \\
-            --yes --if-exists --delete-everything --lock-wait 30min
+            --yes --if-exists --delete-everything --lock-wait 30min \\
+            --dry-run
 """)
 
 

@@ -70,7 +70,7 @@ export interface EbbProps {
   readonly previews?: string[];
   /** Creates a role for the pull requests and the branch `main` of a repository on GitHub: `acme/shop`, or `acme/shop:trunk`. It needs `previews`. */
   readonly repository?: string;
-  /** Up to seven more repositories with the patterns of their pull requests, such as `{ "acme/blog": ["Blog-pr-{number}-*"] }`. They share the role. */
+  /** More repositories with the patterns of their pull requests, such as `{ "acme/blog": ["Blog-pr-{number}-*"] }`. They share the role. */
   readonly otherRepositories?: Record<string, string[]>;
   /** Creates the topics for results and alarms, and subscribes this email address to them. */
   readonly mail?: string;
@@ -127,7 +127,8 @@ export class Ebb extends Construct {
     checkName(Stack.of(this));
     for (const name of TOPICS) checkTopic(name, given[name], Stack.of(this));
     const template = readFileSync(join(props.release, "template.json"), "utf8");
-    this.template = include(this, template.replaceAll(`\${ArtifactPrefix}${COMMAND}`, asset(COMMAND).s3ObjectKey), given);
+    const key = existsSync(join(props.release, COMMAND)) ? asset(COMMAND).s3ObjectKey : COMMAND;
+    this.template = include(this, template.replaceAll(`\${ArtifactPrefix}${COMMAND}`, key), given);
 
     // The validation warns about empty defaults, which are in unused branches, and about conditions that are constant or equivalent
     // here. It also warns that it cannot try all combinations of the conditions. `cdk deploy --strict` would refuse each of these.
@@ -250,7 +251,11 @@ function checkOtherRepositories({ Repository, Previews = [], OtherRepositories }
   const others = [OtherRepositories].flat().join(",").split(",");
   const entries = [`${Repository}=${[Previews].flat().join(" ")}`, ...others];
   if (entries.some(Token.isUnresolved)) throw new Error("otherRepositories needs names and patterns without references, also in previews and repository");
-  if (others.length > 7) throw new Error("otherRepositories has room for seven repositories. Give the others a role of your own");
+  // Each repository has four subjects in the role's trust policy, to which IAM allows 2,048 characters.
+  const sizes = entries.map((entry) => entry.split("=")[0].split(":")).map(([name, branch = "main"]) => 4 * name.length + 2 * branch.length + 98);
+  if (others.length > 7 || sizes.reduce((sum, size) => sum + size, 881) > 2048) {
+    throw new Error("otherRepositories: the trust policy of the role has no room for so many. Give the others a role of your own");
+  }
   const patterns = entries.flatMap((entry, owner) => (entry.split("=")[1] ?? "").split(/[ ,]+/).filter(Boolean).map((pattern) => ({ owner, pattern })));
   for (const one of patterns) {
     const other = patterns.find(({ owner, pattern }) => owner !== one.owner && overlap(pattern, one.pattern));

@@ -36,6 +36,8 @@ test("another repository reaches the functions and the role, and needs the first
   const { Resources } = Template.fromStack(add({ previews, repository, otherRepositories })).toJSON();
   assert.match(JSON.stringify(Resources.PlannerFunction.Properties.Environment), /acme\/blog:trunk=Blog-\{number\} Blog-\{number\}-\*/);
   assert.match(JSON.stringify(Resources.GitHubRole.Properties.AssumeRolePolicyDocument), /blog.*trunk/);
+  const long = Object.fromEntries([..."abc"].map((letter) => [`acme/${letter.repeat(90)}`, [`${letter}-{number}`]]));
+  assert.throws(() => add({ previews, repository, otherRepositories: long }), /no room/);
   assert.throws(() => add({ previews, otherRepositories }), /otherRepositories needs repository/);
   assert.throws(() => add({ previews, repository, otherRepositories: { "acme/blog": [Fn.importValue("pattern")] } }), /without references/);
 });

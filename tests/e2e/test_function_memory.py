@@ -34,7 +34,7 @@ def release(tmp_path, monkeypatch):
         (tmp_path / name).write_text(f"#!/bin/sh\nexec {shlex.quote(str(ARTIFACTS / name))}\n")
     monkeypatch.setenv("EBB_PROFILE", "dev")
     monkeypatch.setattr("dependencies.page", lambda: "")  # it would ask cargo
-    package(str(tmp_path / "release"), str(tmp_path / "{}"))
+    package(str(tmp_path / "release"), None, str(tmp_path / "{}"))
     return tmp_path / "release"
 
 

@@ -146,7 +146,7 @@ def test_one_page_has_the_workflow_and_the_actions_example_has_its_flags():
     command = shlex.split(guide_workflow()["jobs"]["teardown"]["steps"][-1]["run"].partition(" previews delete ")[2].replace("\\\n", ""))
     inputs = action_inputs()
     flags = [word for name, value in inputs.items() if name != "previews" for word in (f"--{name}", value) if word != "true"]
-    assert command == [inputs["previews"], "--dry-run", "--yes", "--if-exists", *flags]
+    assert command == [inputs["previews"], "--yes", "--if-exists", *flags, "--dry-run"]
 
 
 def test_the_workflow_has_three_events_and_no_more_rights_than_it_needs():

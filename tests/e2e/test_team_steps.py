@@ -83,7 +83,7 @@ def steps_in(text: str) -> list[str]:
 
 
 def command_in(text: str) -> list[str]:
-    """The arguments of `ebb previews delete` before --dry-run."""
+    """The arguments of `ebb previews delete` on its first line."""
     return shlex.split(steps_of_job(text)[1]["run"].partition(" previews delete ")[2].partition("\\\n")[0])
 
 
@@ -117,7 +117,7 @@ def test_a_second_repository_gets_a_workflow_with_only_its_patterns(printed: Pri
 
 def test_a_repository_that_a_new_value_has_replaced_is_named(printed: Printed) -> None:
     replaced = printed(EXAMPLE | {"Repository": "acme/blog", "Previews": "Blog-{number}"}, before=EXAMPLE, prints=print_changes)
-    assert "acme/shop can no longer assume" in replaced and "OtherRepositories" in replaced
+    assert "acme/shop can no longer assume" in replaced and "'OtherRepositories=acme/shop=Shop-pr-{number}-*'" in replaced
 
 
 @pytest.mark.parametrize(("roles", "flags"), [
@@ -231,7 +231,7 @@ def test_patterns_overlap_as_they_do_for_the_functions() -> None:
 
 
 @pytest.mark.parametrize(("given", "reason"), [
-    ({"Previews": "Shop-pr-{number}-* Blog-pr-{number}-*"}, "can fit both Blog-pr-{number}-\\* of acme/shop and"),
+    ({"Previews": "Shop-pr-{number}-* Blog-pr-{number}-*"}, "(?s)can fit both Blog.*add 'Previews=Shop-pr-{number}-\\*' to"),
     ({"OtherRepositories": "acme/blog=B-{number}-*,acme/docs=B-{number}-Docs"}, "of acme/blog and B-{number}-Docs of acme/docs"),
     ({"OtherRepositories": "Acme/Shop=Admin-{number}"}, "named twice"),
     ({"Repository": ""}, "OtherRepositories needs Repository"),

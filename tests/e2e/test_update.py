@@ -131,7 +131,7 @@ def test_an_update_from_0_9_0_gets_a_role_for_github_only_without_its_star(emula
     printed = succeeded(deploy(*script, "AllowStacks="))
     assert f"role-to-assume: arn:aws:iam::{ACCOUNT}:role/ebb-{REGION}-github" in printed and "may delete nothing yet" not in printed
     repeated = succeeded(deploy(*script, "MaxStacks=9"))
-    assert "role-to-assume" not in repeated and repeated.endswith(" infra/configure\n")
+    assert "role-to-assume" not in repeated
 
 
 @pytest.mark.parametrize(("version", "words"), [("0.8.0", "is 0.8.0"), ("", "is older than 0.3.0")])
@@ -360,7 +360,7 @@ def test_deploy_and_the_doctor_propose_the_same_settings_for_a_new_account(emula
 
 def test_parameters_that_overfill_the_variables_of_a_function_install_nothing(emulator: Emulator, deploy: Run, build: Path) -> None:
     roles = ",".join(f"arn:aws:iam::{210987654321 + n}:role/ebb-target" for n in range(78))
-    why = refused(deploy("--release", str(build), "--bucket", "my-code", f"AllowedTargetRoles={roles}"))
+    why = refused(deploy("--release", str(build), "--bucket", "my-code", f"AllowedTargetRoles={roles}", f"DenyStacks={'Prod' * 50}"))
     assert "Lambda allows 4096" in why and "AllowedTargetRoles=arn:aws:iam::*:role/ebb-target" in why
     assert emulator.client("cloudformation").describe_stacks()["Stacks"] == []
 

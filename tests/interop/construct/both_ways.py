@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import io
 import json
 import re
@@ -29,6 +30,7 @@ APP = ["node", str(Path(__file__).with_name("app.js"))]
 CDK = [str(PACKAGE / "node_modules/.bin/cdk"), "--no-notices", "--app", shlex.join(APP)]
 # The first version that the construct's README recommends.
 READS_LISTS = [0, 289, 0]
+SERVED = b"#!/bin/sh\n"
 Json = dict[str, Any]
 # An older cdkd misreads the default of a list, so it gets each one. It works here only because the emulator's IAM has no delay.
 ALL_LISTS: Json = {
@@ -36,7 +38,7 @@ ALL_LISTS: Json = {
         "allowStacks": ["*"], "denyStacks": [], "allowDeleteRetained": [], "denyTypes": [], "denyOptions": [],
         "allowedRegions": [], "allowedTargetRoles": [],
     },
-    "parameters": {"IgnorePrefixes": [], "TrustedRequesters": []},
+    "parameters": {"IgnorePrefixes": [], "TrustedRequesters": [], "OtherRepositories": []},
 }
 
 
@@ -50,7 +52,8 @@ class Installation:
         self.emulator, self.tool, self.cdkd, self.folder = emulator, tool, cdkd, folder
         self.account = Account(ACCOUNT, REGION, boto3.Session("test", "test"), environment(emulator.environment()), lag=0)
         self.release = folder / "release"
-        run([sys.executable, "-B", "infra/package.py", str(self.release)], environment(NOWHERE), ROOT)
+        (folder / "served").write_bytes(SERVED)
+        run([sys.executable, "-B", "infra/package.py", str(self.release), str(folder / "served")], environment(NOWHERE), ROOT)
         for machine in (ROOT / "infra").glob("*.asl.json"):
             shutil.copy(machine, self.release)
         for name in FUNCTIONS:
@@ -115,10 +118,18 @@ class Installation:
             found[machine["name"]] = json.loads(machines.describe_state_machine(stateMachineArn=machine["stateMachineArn"])["definition"])
         return found
 
+    def check_served_command(self) -> None:
+        variables = self.account.client("lambda").get_function_configuration(FunctionName="ebb-query")["Environment"]["Variables"]
+        url, checksum = variables["EBB_COMMAND"].split()
+        bucket, _, key = url.removeprefix("s3://").partition("/")
+        body = self.account.client("s3").get_object(Bucket=bucket, Key=key)["Body"].read()
+        require((body, checksum) == (SERVED, hashlib.sha256(SERVED).hexdigest()), f"after {self.tool} deploy, Ebb serves another command", url)
+
     def try_out(self) -> Json:
         """Returns the settings of the first deployment."""
         self.deploy(is_first=True)
         settings = self.settings()
+        self.check_served_command()
         self.ebb("ebb doctor --teardown")
         nightly, preview, production = [self.stack(name) for name in ("Nightly", "Preview", "Production")]
         schedule = self.schedule()
