@@ -56,7 +56,7 @@ def small_functions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     `test_release.py` does it."""
     programs = tmp_path_factory.mktemp("target") / "debug"
     programs.mkdir()
-    for name in FUNCTIONS:
+    for name in (*FUNCTIONS, "ebb"):
         (programs / name).write_text(f"#!/bin/sh\nexec {shlex.quote(str(ARTIFACTS / name))}\n")
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("CARGO_TARGET_DIR", str(programs.parent))

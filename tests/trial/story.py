@@ -67,8 +67,7 @@ class Story:
         self.untouched = [*quiet, fleet.stack(emulator, "ProdDb"), fleet.stack(emulator, "Scratch", tags={"ttl": "3d"})]
 
         self.closed = [fleet.stack(emulator, "Shop-pr-38-Data"), fleet.stack(emulator, "Shop-pr-38-Api", imports=["Shop-pr-38-Data"])]
-        # A team that deploys its previews from GitHub has both the provider and such a role.
-        emulator.client("iam").create_open_id_connect_provider(Url=f"https://{GITHUB.rpartition('/')[2]}", ClientIDList=["sts.amazonaws.com"])
+        # A team that deploys its previews from GitHub has such a role. The installer has created the provider.
         trust = {"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity", "Principal": {"Federated": GITHUB}}
         emulator.client("iam").create_role(RoleName=ROLE, AssumeRolePolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [trust]}))
 
