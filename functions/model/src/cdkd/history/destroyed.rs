@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::made::Creates;
-use super::{CLOCKS_DIFFER, History, Made, Name, PastRun, Place, StateNow, is_in_aws};
+use super::{History, Made, Name, PastRun, Place, StateNow, is_in_aws};
 use crate::aws::S3_ROUNDING;
 use crate::cdkd::state::RetainedFile;
 use crate::{Instant, Row};
@@ -21,9 +21,10 @@ pub struct FileOfStack {
 }
 
 impl FileOfStack {
-    /// Says whether someone has written the file empty after the destroy that ended at this time.
+    /// Says whether someone has written the file empty after the destroy that ended at this time. S3 dates both, and a destroy
+    /// writes the file before its last event, so no margin is needed. One would miss a script that hands the data over at once.
     pub fn is_emptied_after(&self, end: Instant) -> bool {
-        self.file.entries().is_empty() && self.written_at > end + CLOCKS_DIFFER
+        self.file.entries().is_empty() && self.written_at > end
     }
 }
 
@@ -98,7 +99,7 @@ fn in_events(runs: &[PastRun], files: &[FileOfStack]) -> Vec<RetainedByCdkd> {
     for (n, run) in runs.iter().enumerate() {
         let is_end = run.ends_life(StateNow::Gone) && !run.is_of_ebb();
         // `cdkd state orphan` writes the file again, and a later life can have taken the resource over.
-        let is_last_word = n + 1 == runs.len() && files.iter().all(|file| file.written_at <= run.written_at + CLOCKS_DIFFER);
+        let is_last_word = n + 1 == runs.len() && files.iter().all(|file| file.written_at <= run.written_at);
         for line in &run.lines {
             match (&*line.event_type, &*line.operation) {
                 ("RESOURCE_SUCCEEDED", "DELETE") => drop(current.remove(&line.place())),
