@@ -112,7 +112,7 @@ impl Run<'_> {
                     notes.push(format!("Ebb has not looked in account {account}, in which it has found no state bucket."));
                 }
                 Err(error) => {
-                    let fix = "Nothing was deleted, because a preview may have a kept stack there. Mend that, or take it out of --account";
+                    let fix = "Nothing was deleted, because a preview may have a kept stack there. Fix that error, or take it out of --account";
                     return Err(Error {
                         message: format!("account {account} cannot be read: {}. {fix}", error.message),
                         ..error

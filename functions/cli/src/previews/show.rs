@@ -26,7 +26,7 @@ pub(super) fn end(mut end: End, tense: Tense, screen: &Screen, job: Option<&GitH
     code
 }
 
-/// The texts name flags, but whoever uses the Action has set inputs.
+/// Writes `lock-wait` for `--lock-wait` in all messages if the GitHub Action runs the command, because its users set inputs.
 fn reword(end: &mut End, job: &GitHubJob) {
     let of_rows = end.rows.iter_mut().flat_map(|row| row.warnings.iter_mut().chain([&mut row.verdict.details]));
     for message in

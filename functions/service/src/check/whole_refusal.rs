@@ -101,7 +101,7 @@ impl Refused<'_> {
         if is_new && is_allowed(&choice) {
             refusal.choices.push(choice.clone());
         }
-        // Whoever has to ask the administrator anyway can ask for both.
+        // The administrator has to change a parameter anyway, so the same change can also allow deleting the retained resources.
         let ErrorDetail::NotAllowed(allowing) = &mut refusal.detail else { return };
         let effect = "Once both are allowed, to also delete what it retains, with all its data".to_owned();
         let choice = Choice { effect, ..choice }.and(RequestOption::DeleteData.field(), true);
